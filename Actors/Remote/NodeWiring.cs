@@ -46,7 +46,7 @@ internal sealed class NodeWiring
         _akka = new(local, deadLetters);
         Events = new(local);
         Departed = new(local);
-        Passive = new(local);
+        Passive = new(local, Events.OfTcp);
         Peers = new(local, Departed, deadLetters, _akka);
         Quarantines = new(local, Peers, _akka, Events);
         AkkaTls.Attach(local, peer => Peers.At(peer).FirstOrDefault()?.Address);
@@ -218,6 +218,7 @@ internal sealed class NodeWiring
         props = _tcp.Apply(props, path);
         if (Local.StartsConfined)
             props = LocalMode.Confine(props, path);
+        props = Events.OfTcp.Apply(props);
         props = Shards.Prepare(props, _statistics);
         var isAsync = Traces?.Prepare(props, path, deploy, lookupDeploy) != false && async;
         var actor = Cluster?.TryCreate(Local.System, props, supervisor, path)

@@ -29,8 +29,9 @@ internal sealed class NodeLifecycle(
 
     protected override void PreStart()
     {
-        foreach (var happened in (Type[])[typeof(RemotingShutdownEvent), typeof(QuarantinedEvent), typeof(AssociationEvent)])
+        foreach (var happened in (Type[])[typeof(RemotingShutdownEvent), typeof(QuarantinedEvent)])
             Context.System.EventStream.Subscribe(Self, happened);
+        events.OfTcp.Subscribe(Self);
 
         // The guardian waits for this actor when the system terminates.
         local.Provider.SystemGuardian.Tell(RegisterTerminationHook.Instance, Self);

@@ -148,6 +148,19 @@ internal sealed class LocalNode
         HasTcp = RemoteDefaults.IsTcp(Config.GetConfig(Section));
     }
 
+    /// <summary>Whether a connection to or from a system has just got a datagram, and doesn't need TCP. Any thread.</summary>
+    public bool HearsOverUdp(Address system)
+    {
+        if (!HasTransport || !AkkaAddresses.TryToPeer(system, out var peer))
+            return false;
+        var since = new MonotonicNanos(Clock.Now.Value - (2 * PeerRoute.DialGrace));
+        var outbound = Outbound.Find(peer);
+        if (outbound is { UsesTcp: false, Connection.State: OutboundState.Established } && outbound.Connection.Heard.At > since)
+            return true;
+        var overUdp = Inbound.DialersAt(peer).Where(link => link is { Path.IsTcp: false, Connection.IsClosedByPeer: false });
+        return overUdp.Any(link => link.Connection.HeardAt > since);
+    }
+
     public void Attach(TransportCore core)
     {
         Core = core;

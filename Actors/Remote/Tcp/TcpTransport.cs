@@ -41,13 +41,13 @@ internal sealed class TcpTransport : Transport, IDisposable
         _tls = _local.Tls;
         if (_tls is null)
             Settings.Validate(_local.Section);
-        else
+        else if (_tls.Node.HasMode)
             _replacement.Created++;
     }
 
     public TcpSettings Settings { get; }
 
-    public Address Address { get; private set; } = null!;
+    public Address Address { get; set; } = null!;
 
     /// <summary>The bytes that may wait in a connection. Above that, Akka keeps the messages, and serializes them again.</summary>
     public long MaximumUnsent => _local.Core?.Services.Settings.OverflowQueue ?? RemoteDefaults.Settings.OverflowQueue;

@@ -17,7 +17,7 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
     private readonly Lock _ending = new();
     private IHandleEventListener? _akka;
     private bool _hasOffered;
-    private bool _hasEnded;
+    private volatile bool _hasEnded;
 
     // The node at the other end, if it has offered trains.
     private volatile Address? _peer;
@@ -44,12 +44,14 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
 
     public bool IsDialed => _dialed is not null;
 
+    public bool HasEnded => _hasEnded;
+
     /// <summary>Called by Akka, for one frame at a time.</summary>
     public override bool Write(ByteString payload)
     {
         // A listener only answers the dialer's offer.
         var mayOffer = IsDialed || _peer is not null;
-        var isOfferDue = mayOffer && !_hasOffered;
+        var isOfferDue = mayOffer && !_hasOffered && _socket.Carriers.AreOffered;
         var offers = isOfferDue && PduInternals.OriginIn(payload) is not null;
         if (!_inner.Write(offers ? TrainFrames.AddOffer(payload, _maximumFrame) : payload))
             return false;

@@ -1,11 +1,11 @@
 using System.Reflection;
+using ActorUdp.Configuration;
 using Akka.Remote.Transport;
 
 namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
-/// Stands between Akka and its TCP transport, and makes each connection a <see cref="TrainConnection"/>. It changes nothing else.
-/// Thread-safe.
+/// Stands between Akka and its TCP transport, and makes each connection a <see cref="TrainConnection"/>. Thread-safe.
 /// </summary>
 internal sealed class TrainTransport : Transport, IWrappingTransport
 {
@@ -14,6 +14,9 @@ internal sealed class TrainTransport : Transport, IWrappingTransport
 
     private readonly TcpReplacement _node;
 
+    // With Akka's own TLS settings, DotNetty ends a node whose dial fails in the handshake. Null with other settings.
+    private readonly TcpTransport? _safeDialer;
+
     /// <summary>Called by Akka.</summary>
     public TrainTransport(ActorSystem system, Config config)
     {
@@ -21,6 +24,9 @@ internal sealed class TrainTransport : Transport, IWrappingTransport
         const BindingFlags Flags = BindingFlags.Instance | BindingFlags.Public | BindingFlags.DoNotWrapExceptions;
         Inner = (Transport)Activator.CreateInstance(type, Flags, binder: null, [system, config], culture: null)!;
         _node = TcpReplacement.Of(system)!;
+        _node.Socket.Carriers.AreOffered = _node.Local.Path != PathKind.Udp;
+        if (_node.Local.Tls is { Node.DialsTls: true } && Inner is not TcpTransport)
+            _safeDialer = new(system, config);
         System = system;
         Config = config;
     }
@@ -35,17 +41,24 @@ internal sealed class TrainTransport : Transport, IWrappingTransport
 
     public override Task<bool> ManagementCommand(object message) => Inner.ManagementCommand(message);
 
-    public override Task<bool> Shutdown() => Inner.Shutdown();
+    public override async Task<bool> Shutdown()
+    {
+        var results = await Task.WhenAll(Inner.Shutdown(), _safeDialer?.Shutdown() ?? Task.FromResult(true)).ConfigureAwait(false);
+        return results[0];
+    }
 
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
-        var connection = await Inner.Associate(remoteAddress).ConfigureAwait(false);
+        // UDP has checked that node's certificate by the same rules. So a try of TCP needs nothing of DotNetty.
+        var dialer = _safeDialer is not null && _node.Local.HearsOverUdp(remoteAddress) ? _safeDialer : Inner;
+        var connection = await dialer.Associate(remoteAddress).ConfigureAwait(false);
         return Wrap(connection, dialed: remoteAddress);
     }
 
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
         var (address, inner) = await Inner.Listen().ConfigureAwait(false);
+        _safeDialer?.Address = address;
         var akka = new TaskCompletionSource<IAssociationEventListener>();
         _ = akka.Task.ContinueWith(
             started => inner.TrySetResult(new Acceptor(started.Result, this)),

@@ -105,10 +105,23 @@ internal static class ReasonText
         : $"The processes of {peers} answer, but their actors don't. These nodes are busy. The log says why.";
 
     /// <summary>Messages to a node wait for a slow path that loses many datagrams.</summary>
-    public static string OfThrottle(string peer, Throttle throttle) => FormattableString.Invariant(
-        $"Messages to {peer} have waited for seconds, while the network has lost {100 * throttle.Loss:0} % of the UDP datagrams, ")
-        + FormattableString.Invariant($"and carried {throttle.Rate / 1_000:0} kB/s. ")
-        + "If it limits UDP, but not TCP, set actor-udp.path = tcp.";
+    /// <param name="peer">The node.</param>
+    /// <param name="throttle">What UDP has done.</param>
+    /// <param name="rates">The last try of TCP; null if there was none.</param>
+    public static string OfThrottle(string peer, Throttle throttle, PathRates? rates)
+    {
+        var cause = rates is { KeepsTcp: false }
+            ? "The link is full: TCP wasn't clearly faster."
+            : "The link is full, or limits UDP: TCP isn't available for a comparison.";
+        return FormattableString.Invariant(
+            $"Messages to {peer} have waited for seconds, while the network has lost {100 * throttle.Loss:0} % of the UDP ")
+            + $"datagrams, and carried {OfRate(throttle.Rate)}. {cause}";
+    }
+
+    /// <summary>The result of a try of TCP, beside UDP that works.</summary>
+    public static string OfChoice(string peer, PathRates rates) =>
+        (rates.KeepsTcp ? $"Long transfers to {peer} use TCP while that is faster." : $"Long transfers to {peer} use UDP again.")
+        + $" TCP has carried {OfRate(rates.Tcp)}, and UDP {OfRate(rates.Udp)}.";
 
     /// <summary>Messages to nodes use TCP.</summary>
     public static string OfTcp(NodeNames peers, bool onlyProbesPass)
@@ -119,6 +132,8 @@ internal static class ReasonText
         return $"Messages to {peers} use TCP, because UDP doesn't work or {nodes} {are} overloaded. "
             + $"Open the UDP ports of {nodes} and of this one, in both directions.";
     }
+
+    private static string OfRate(double bytesPerSecond) => FormattableString.Invariant($"{bytesPerSecond / 1_000:N0} kB/s");
 }
 
 /// <summary>Why nothing can be sent to a peer.</summary>

@@ -26,7 +26,7 @@ internal interface IDatagramSocket : IDisposable
     /// <summary>Whether a train stays one packet on a part of its way, where it may be dropped as such.</summary>
     bool SendsBatches => false;
 
-    /// <summary>Whether its datagrams travel in a TCP connection that other threads than the transport's write and read.</summary>
+    /// <summary>Whether its datagrams travel in a TCP connection.</summary>
     bool IsStream => false;
 
     /// <summary>Whether it calls <see cref="SocketBuffers.Overflowed"/>.</summary>

@@ -88,6 +88,8 @@ internal sealed class StreamSocket : IDatagramSocket
     /// <summary>Larger datagrams would only delay urgent ones.</summary>
     public int DatagramSize => 16 << 10;
 
+    public bool IsStream => true;
+
     /// <summary>Whether the connection has ended. Thread-safe.</summary>
     public bool IsClosed => Volatile.Read(ref _isClosed);
 

@@ -11,6 +11,9 @@ internal readonly ref struct AckSample
     /// <summary>The part of <see cref="Bytes"/> sent after the last congestion event. Only this may grow the window.</summary>
     public required long GrowthBytes { get; init; }
 
+    /// <summary>The bytes that are still in flight.</summary>
+    public long BytesInFlight { get; init; }
+
     /// <summary>Bytes delivered since the connection began.</summary>
     public required long TotalDelivered { get; init; }
 

@@ -6,8 +6,8 @@ namespace ActorUdp.Protocol;
 internal sealed record Throttle(double Loss, double Rate);
 
 /// <summary>
-/// Notices a path that carries little and loses much, although it has no queue. A limit for UDP looks like that, and a full link
-/// doesn't. Bytes and nanoseconds.
+/// Notices a path that carries little and loses much, although it has no queue. A policer or a router with a short queue
+/// looks like that. Bytes and nanoseconds.
 /// </summary>
 internal sealed class ThrottleWatch
 {

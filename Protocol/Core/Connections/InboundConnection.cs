@@ -107,6 +107,12 @@ internal sealed class InboundConnection
     /// <summary>The path on which the peer has proved that it receives.</summary>
     public object? ValidatedPath => _path.Validated;
 
+    /// <summary>Whether the peer has sent on another path, and the next datagram asks whether it receives there.</summary>
+    public bool IsChallengeDue => _path.IsChallengeDue;
+
+    /// <summary>Whether the peer has closed the connection. Any thread.</summary>
+    public bool IsClosedByPeer => _isClosedByPeer;
+
     /// <summary>Statistics. Any thread.</summary>
     public InboundStats Stats => new()
     {
@@ -396,7 +402,7 @@ internal sealed class InboundConnection
         if (number > _received.Largest)
         {
             _largestReceivedAt = _now;
-            _path.OnNewestPacket(path);
+            _path.OnNewestPacket(path, _now);
         }
         _received.Add(number);
         var isAckEliciting = false;
@@ -472,7 +478,7 @@ internal sealed class InboundConnection
 
     private int WriteChallenge(Span<byte> target)
     {
-        var (token, path) = _path.TakeChallenge();
+        var (token, path) = _path.TakeChallenge(_now);
         Destination = path;
         target = target[..Math.Min(target.Length, Datagram.HelloMinimumSize)];
         var writer = new DatagramWriter(target, null, Peer.ConnectionId, _nextNumber++, Peer.Protection);

@@ -296,7 +296,9 @@ internal sealed partial class OutboundConnection
     private int Transmit(Span<byte> target, DatagramParts? parts, long now)
     {
         ContinueHandshake(now);
-        IsLastSingle = HasBatches;
+
+        // Handshakes may take another path than data.
+        IsLastSingle = true;
         if (now >= _dialer.NextHello)
             return _dialer.WriteHello(target, LocalConnectionId, now);
         if (_handshake?.PollTransmit(target, now) is > 0 and var length)
@@ -309,7 +311,7 @@ internal sealed partial class OutboundConnection
             return 0;
         }
         var written = MaySendData ? session.PollTransmit(target, parts, HasBatches, now) : 0;
-        IsLastSingle &= session.IsLastSingle;
+        IsLastSingle = HasBatches && session.IsLastSingle;
         return written;
     }
 

@@ -131,6 +131,9 @@ internal sealed partial class OutboundConnection
     /// <summary>Null without a connection, or without batches. Any thread.</summary>
     public BatchTrial? Batches => HasBatches ? _session?.Batches : null;
 
+    /// <summary>What the connection is doing with its data. Only valid while it is established.</summary>
+    public Transfer Transfer => _session?.Transfer ?? default;
+
     /// <summary>The state of the connection. Any thread.</summary>
     public OutboundState State => _state;
 
@@ -355,8 +358,8 @@ internal sealed partial class OutboundConnection
         _dialer.VerifyPath(now.Value);
     }
 
-    /// <inheritdoc cref="ICongestionController.OnPathKind"/>
-    public void OnPathKind(bool isStream) => _session?.OnPathKind(isStream);
+    /// <inheritdoc cref="SendSession.UseCarrier"/>
+    public void UseCarrier(int tcpDatagramSize, MonotonicNanos now) => _session?.UseCarrier(tcpDatagramSize, now.Value);
 
     /// <summary>A dial continues on a path that works. Its next Hello doesn't wait for the interval of the last path.</summary>
     /// <param name="now">The current time.</param>

@@ -8,7 +8,12 @@ namespace ActorUdp.Protocol;
 /// <param name="newToken">Makes random tokens.</param>
 internal sealed class PathValidation(object? validated, Func<ulong> newToken)
 {
+    // A dialer that has chosen TCP never answers there. One that needs TCP has waited for longer than this.
+    private const long LongestInterval = PeerRoute.SilenceGrace / 2;
+
     private object? _candidate;
+    private long _interval;
+    private long _repeatsAt;
     private ulong _token;
     private bool _isChallengeDue;
 
@@ -21,15 +26,21 @@ internal sealed class PathValidation(object? validated, Func<ulong> newToken)
     /// <summary>
     /// The packet with the highest number so far arrived on this path. Older packets don't show where the peer is now.
     /// </summary>
-    public void OnNewestPacket(object? path)
+    public void OnNewestPacket(object? path, long now)
     {
         if (path is null)
             return;
-        _isChallengeDue = !ReferenceEquals(path, Validated) && !path.Equals(Validated);
-        if (!_isChallengeDue || path.Equals(_candidate))
+        _isChallengeDue = false;
+        if (ReferenceEquals(path, Validated) || path.Equals(Validated))
             return;
-        _candidate = path;
-        _token = newToken();
+        if (!path.Equals(_candidate))
+        {
+            _candidate = path;
+            _token = newToken();
+            _interval = 0;
+            _repeatsAt = now;
+        }
+        _isChallengeDue = now >= _repeatsAt;
     }
 
     /// <summary>The peer returned a token. If it is the right one, the new path is validated.</summary>
@@ -42,11 +53,13 @@ internal sealed class PathValidation(object? validated, Func<ulong> newToken)
         _isChallengeDue = false;
     }
 
-    /// <summary>The token to send, and the path that it is for.</summary>
-    public (ulong Token, object Path) TakeChallenge()
+    /// <summary>The token to send, and the path that it is for. Each repetition waits twice as long.</summary>
+    public (ulong Token, object Path) TakeChallenge(long now)
     {
         Invariant.Check(_candidate is not null, "a challenge is for a new path");
         _isChallengeDue = false;
+        _repeatsAt = now + _interval;
+        _interval = Math.Clamp(2 * _interval, MonotonicNanos.PerMillisecond, LongestInterval);
         return (_token, _candidate);
     }
 }

@@ -6,7 +6,7 @@ namespace ActorUdp.Protocol;
 /// Decides how long the acknowledgement of a datagram that isn't full may wait. Each acknowledgement is a packet, and wakes a
 /// thread at both nodes. So it waits if later datagrams are likely to share it, and nothing needs it soon. Nanoseconds.
 /// </summary>
-internal sealed class PatienceRule(RttEstimator rtt, LossDetector loss, ICongestionController congestion)
+internal sealed class PatienceRule(RttEstimator rtt, LossDetector loss)
 {
     /// <summary>The number of such datagrams that one acknowledgement may cover.</summary>
     public const int Threshold = 64;
@@ -44,7 +44,7 @@ internal sealed class PatienceRule(RttEstimator rtt, LossDetector loss, ICongest
         var endsTransfer = loss.LargestAcknowledged < _lastFull;
 
         // On a long path, a series needs more of the window for its round trip alone.
-        var room = congestion.Window / (partOfRoundTrip > 0 ? 2 : 3);
+        var room = loss.Congestion.Window / (partOfRoundTrip > 0 ? 2 : 3);
         var needsRoom = loss.BytesInFlight + size >= Math.Min(room, MostBytes);
         var isNeededSoon = endsTransfer || needsRoom || _isAwaited;
         _smallAt = now;

@@ -57,7 +57,8 @@ internal sealed class SendSession
 
     private readonly SendLanes _lanes;
     private readonly RttEstimator _rtt;
-    private readonly ICongestionController _congestion;
+    private readonly ICongestionController _overUdp;
+    private readonly long _maximumWindow;
     private readonly LossDetector _loss;
     private readonly Pacer _pacer;
     private readonly BlockedLanes _blocked;
@@ -68,6 +69,9 @@ internal sealed class SendSession
     private readonly PatienceRule _patience;
     private Heartbeat _heartbeat;
     private int _datagramSize;
+
+    // The largest datagram over TCP; 0: datagrams use UDP.
+    private int _tcpDatagramSize;
     private int _ackThreshold = AckThreshold.Minimum;
     private long _pathProbe;
     private long _lastSent;
@@ -92,15 +96,16 @@ internal sealed class SendSession
         _rtt = new RttEstimator(MonotonicNanos.ToNanos(settings.InitialRtt));
         if (terms.RttSample > 0)
             _rtt.OnSample(terms.RttSample, 0);
-        _congestion = ICongestionController.Create(settings, _datagramSize, terms.IsSameMachine);
+        _overUdp = ICongestionController.Create(settings, _datagramSize, terms.IsSameMachine);
+        _maximumWindow = settings.MaximumCongestionWindow;
         _ladder = new PathLadder(lanes);
         Batches = new BatchTrial(seed: epoch);
-        _loss = new LossDetector(_rtt, _congestion, settings.MaximumPacketsInFlight, terms.MaximumAckDelay, lanes, _mtu)
+        _loss = new LossDetector(_rtt, _overUdp, settings.MaximumPacketsInFlight, terms.MaximumAckDelay, lanes, _mtu)
         {
             Ladder = _ladder,
             Batches = Batches,
         };
-        _patience = new PatienceRule(_rtt, _loss, _congestion);
+        _patience = new PatienceRule(_rtt, _loss);
         _pacer = new Pacer(_datagramSize);
         _blocked = new BlockedLanes(lanes, _loss);
         _heartbeat = new Heartbeat(settings.HeartbeatInterval);
@@ -115,7 +120,7 @@ internal sealed class SendSession
 
     public LossDetector Loss => _loss;
 
-    public long CongestionWindow => _congestion.Window;
+    public long CongestionWindow => Congestion.Window;
 
     public PathMtuDiscovery Mtu => _mtu;
 
@@ -160,6 +165,10 @@ internal sealed class SendSession
     /// <summary>The same for <see cref="UndeliveredSince"/>.</summary>
     public long DeliveryOverdueAt => OverdueAfter(UndeliveredSince);
 
+    public Transfer Transfer => new(_loss.Delivered, _lanes.HasSendable, _loss.BytesInFlight > 0, _rtt.Minimum);
+
+    private ICongestionController Congestion => _loss.Congestion;
+
     // The window and the rate don't change within a burst, so the controller is only asked at its beginning.
     private bool MayContinueBurst
     {
@@ -195,7 +204,7 @@ internal sealed class SendSession
             _loss.OnAck(frame.Ack, now);
             if ((long)frame.Ack.Largest >= _askedSince)
                 _askedSince = Deadline.Never;
-            if (Terms.IsSameMachine)
+            if (Terms.IsSameMachine && !_loss.IsOverTcp)
                 _host.OnAck(_loss.Delivered, _loss.PacketsLost, _lanes.HasSendable ? _datagramSize : 0, now);
             _throttle.OnAck(_loss, _rtt, _lanes.HasSendable, now);
             ChooseDatagramSize(now);
@@ -204,7 +213,7 @@ internal sealed class SendSession
         }
         else if (frame.Type == FrameType.Budget)
         {
-            _congestion.OnBudget(frame.Budget, now);
+            _overUdp.OnBudget(frame.Budget, now);
         }
         else if (frame.Type == FrameType.PathChallenge)
         {
@@ -292,8 +301,26 @@ internal sealed class SendSession
         _throttle.OnOutage();
     }
 
-    /// <inheritdoc cref="ICongestionController.OnPathKind"/>
-    public void OnPathKind(bool isStream) => _congestion.OnPathKind(isStream);
+    /// <summary>Says what carries the next datagrams. UDP keeps its window and its MTU while TCP does.</summary>
+    /// <param name="tcpDatagramSize">The size of the largest datagram over TCP; 0: UDP carries them.</param>
+    /// <param name="now">The current time.</param>
+    public void UseCarrier(int tcpDatagramSize, long now)
+    {
+        if (tcpDatagramSize == _tcpDatagramSize)
+            return;
+        _tcpDatagramSize = tcpDatagramSize;
+        _loss.ChangePath(tcpDatagramSize == 0 ? _overUdp : new StreamWindow(_maximumWindow), now);
+        ChooseDatagramSize(now);
+        Congestion.OnDatagramSize(_datagramSize);
+        ChooseAckThreshold();
+        _pacer.Restart();
+        _ladder.Restart();
+        _throttle.OnOutage();
+
+        // An answer is still owed, although nothing may be left to send.
+        if (UnansweredSince != Deadline.Never)
+            RequestPing();
+    }
 
     /// <summary>This host can't send datagrams of this size.</summary>
     public void OnTooLarge(int size, long now)
@@ -420,7 +447,9 @@ internal sealed class SendSession
     private int WritePathProbe(Span<byte> target, long now)
     {
         var size = _mtu.ProbeSize;
-        if (!_mtu.ShouldProbe || IsSuspended || _closeReason is not null || !_loss.HasRoom || target.Length < size)
+        if (!_mtu.ShouldProbe || _loss.IsOverTcp || target.Length < size)
+            return 0;
+        if (IsSuspended || _closeReason is not null || !_loss.HasRoom)
             return 0;
         ExpectResponse(now);
         var writer = new DatagramWriter(target[..size], null, Terms.ConnectionId, (ulong)_loss.NextNumber, Terms.Protection);
@@ -447,16 +476,28 @@ internal sealed class SendSession
     private void ChooseDatagramSize(long now)
     {
         var time = _rtt.Minimum < RttEstimator.LocalPath ? Pacer.Quantum : Pacer.Quantum / MinimumInBurst;
-        var limit = Math.Min(_congestion.PacingRate(_rtt) * time, (double)_congestion.Window / MinimumInWindow);
-        _mtu.RaiseSearchLimit(Math.Max(limit, _host.Size) * ProbeSizeFactor, now);
-        var size = _mtu.Size;
-        var minimum = _mtu.IsKnown ? size : Math.Min(size, Math.Max(_mtu.Base, Math.Max(EthernetPayload, _host.Size)));
+        var limit = Math.Min(Congestion.PacingRate(_rtt) * time, (double)Congestion.Window / MinimumInWindow);
+        var (size, minimum) = _loss.IsOverTcp ? SizesOverTcp() : SizesOverUdp(limit, now);
         while (size > minimum && size > (size == _datagramSize ? 2 * limit : limit))
             size = Math.Max(minimum, size / 2);
         if (size == _datagramSize)
             return;
         _datagramSize = _pacer.DatagramSize = _lanes.DatagramSize = size;
-        _congestion.OnDatagramSize(size);
+        Congestion.OnDatagramSize(size);
+    }
+
+    private (int Largest, int Smallest) SizesOverTcp()
+    {
+        var size = Math.Min(_tcpDatagramSize, Math.Max(Terms.LargestDatagram, Terms.BaseDatagramSize));
+        return (size, Math.Min(size, EthernetPayload));
+    }
+
+    private (int Largest, int Smallest) SizesOverUdp(double limit, long now)
+    {
+        _mtu.RaiseSearchLimit(Math.Max(limit, _host.Size) * ProbeSizeFactor, now);
+        var size = _mtu.Size;
+        var smallest = Math.Max(_mtu.Base, Math.Max(EthernetPayload, _host.Size));
+        return (size, _mtu.IsKnown ? size : Math.Min(size, smallest));
     }
 
     /// <summary>
@@ -468,7 +509,7 @@ internal sealed class SendSession
         var acks = _rtt.Minimum < RttEstimator.LocalPath ? AcksPerLocalWindow : AcksPerWindow;
         _ackThreshold = _loss.PacketThreshold > ReorderingTolerance.InitialPacketThreshold
             ? AckThreshold.Minimum
-            : AckThreshold.AtMost(_congestion.Window / _datagramSize / acks);
+            : AckThreshold.AtMost(Congestion.Window / _datagramSize / acks);
     }
 
     private Mode ChooseMode(long now)
@@ -488,21 +529,21 @@ internal sealed class SendSession
             Admission = !_loss.HasRoom || _lanes.HasControl ? Admission.Nothing : Admission.Control;
             if (!_loss.HasRoom)
                 return Ping();
-            _burstWindow = _congestion.Window;
+            _burstWindow = Congestion.IsDraining ? 0 : Congestion.Window;
             if (HasWindow(_burstWindow))
             {
-                if (_pacer.MaySend(now, _congestion, _rtt))
+                if (_pacer.MaySend(now, Congestion, _rtt))
                     return Mode.Data;
                 _pacedUntil = _pacer.NextTime;
             }
             _loss.OnWindowLimited();
-            if (_lanes.HasControl && HasWindow(_congestion.Window + ControlReserveDatagrams * _datagramSize))
+            if (_lanes.HasControl && HasWindow(Congestion.Window + ControlReserveDatagrams * _datagramSize))
             {
                 _pacedUntil = Deadline.Never;
                 return Mode.Control;
             }
         }
-        else if (!HasWindow(_congestion.Window))
+        else if (!HasWindow(Congestion.Window))
         {
             Admission = Admission.Control;
         }

@@ -15,6 +15,14 @@ internal interface ISecondPath
     /// <summary>Whether the path that is in use has closed.</summary>
     bool IsClosed { get; }
 
+    /// <summary>Whether a TCP connection is ready for data, beside UDP that works.</summary>
+    bool IsOpen => false;
+
+    /// <summary>Begins to open that connection, if there can be one. A failure has no effect on the route.</summary>
+    void Open()
+    {
+    }
+
     /// <summary>Begins to find out whether the peer can be reached on this path.</summary>
     void Try();
 
@@ -52,6 +60,10 @@ internal interface ISecondPath
 /// <b>It returns to UDP</b> when it answers one of the probes, which are sent every 5 s, or when TCP fails. After a relapse, probes
 /// only count after a <see cref="RelapseWait"/>.
 /// </item>
+/// <item>
+/// <b>While UDP works</b>, <see cref="PathChoice"/> may give the data to TCP. The route stays on UDP, with the handshakes and
+/// acknowledgements. So whatever goes wrong with TCP, UDP carries the data again at once.
+/// </item>
 /// </list>
 /// </remarks>
 /// <param name="route">Chooses the path.</param>
@@ -66,6 +78,8 @@ internal sealed class PeerDialing(PeerRoute route, ISecondPath second, bool isNa
     private bool _awaitsSocket = true;
 
     public PeerRoute Route => route;
+
+    public PathChoice Choice { get; } = new();
 
     public AddressSearch Search { get; private set; } = new(isName);
 
@@ -104,6 +118,7 @@ internal sealed class PeerDialing(PeerRoute route, ISecondPath second, bool isNa
             route.Fire(RouteInput.SecondPathFailed, now);
         LeaveUnusedPath(connection, now);
         route.Observe(connection, now);
+        Choose(connection, now);
         route.AllowsUdp = second.AllowsUdp;
         if (!route.IsWell(now))
             route.Facts = second.Facts;
@@ -233,6 +248,22 @@ internal sealed class PeerDialing(PeerRoute route, ISecondPath second, bool isNa
             connection.OnPathFound(now);
         else
             connection.AskAgain(now);
+    }
+
+    private void Choose(OutboundConnection connection, MonotonicNanos now)
+    {
+        var worksOverUdp = route.State == RouteState.Udp && route.IsWell(now);
+        if (!worksOverUdp || (Choice.UsesTcp && !second.IsOpen))
+        {
+            Choice.Interrupt(now.Value);
+            return;
+        }
+        if (!Choice.Poll(connection.Transfer, now.Value))
+            return;
+        if (second.IsOpen)
+            Choice.Begin(now.Value);
+        else if (Choice.MayOpen(now.Value))
+            second.Open();
     }
 
     private void UseSecondPath(OutboundConnection connection, bool isTcp, MonotonicNanos now)

@@ -204,6 +204,8 @@ public sealed class TrainSpec : TwoPathsSpec
 
     private sealed class Carrier(bool isDialed) : ITrainCarrier
     {
+        public bool HasEnded => false;
+
         public bool IsDialed => isDialed;
 
         public List<byte> Written { get; } = [];

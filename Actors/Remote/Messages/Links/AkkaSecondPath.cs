@@ -36,6 +36,9 @@ internal sealed class AkkaSecondPath(
     // The connection of the last check, until Akka takes it, or the question ends.
     private IDisposable? _checked;
 
+    // The connection that carries the path beside UDP.
+    private ITrainCarrier? _carrier;
+
     public override RouteFacts Facts => Node is not { Peers: [_, ..] } node ? default : new()
     {
         AllowsSecondPath = node.NeedsPath && MayDialTcp,
@@ -54,7 +57,26 @@ internal sealed class AkkaSecondPath(
     // With Akka's own TLS settings, a failed handshake can end a node. An answer that is only overdue is no reason to risk one.
     public override bool StartsLate => _local.Tls is { Node.DialsTls: true, Node.HasMode: false };
 
+    // Only trains count. As Akka's messages, datagrams would make it dial again, and are slower than UDP.
+    public override bool IsOpen
+    {
+        get
+        {
+            if (_carrier is not { HasEnded: false } && SystemBeside is { } system)
+            {
+                _carrier = socket.Carriers.Find(system);
+                Beside = _carrier is null ? null : PathTo(system);
+            }
+            return _carrier is { HasEnded: false };
+        }
+    }
+
     public PeerAddress Peer => Link.Peer;
+
+    /// <summary>The system that answers over UDP, if its data may use TCP.</summary>
+    private Address? SystemBeside => _local.AllowsTcp && !Link.Peer.IsUnadvertised
+        ? Node.Candidates.FirstOrDefault(peer => !Link.Connection.Answerer.Lacks(peer.Address.System))?.Address
+        : null;
 
     private IPeerObserver? Observer => members?.ObserverOf(Link.Peer);
 
@@ -136,6 +158,20 @@ internal sealed class AkkaSecondPath(
         var system = Node.Candidates.ToArray() is [var only] ? only.Address : null;
         var mayBePaused = Link.Route.MayBePaused;
         Run(() => CheckAsync(system, asksUdp, mayBePaused, mismatch, began), (result, now) => OnChecked(result, began, now));
+    }
+
+    /// <summary>Lets Akka connect. Its connection is open when it has written a message, so the answer doesn't matter.</summary>
+    public override void Open()
+    {
+        if (SystemBeside is not { } system || !socket.Carriers.AreOffered)
+            return;
+
+        // Akka would warn about a port that is closed, and gate the address.
+        Run(() => ports.RunAsync(Link.Peer, accepted: () => { }), (result, _) =>
+        {
+            if (result.Runs && Link.Route.State == RouteState.Udp)
+                akka.Ask(system, _local.Core.Supervisor, [(new Identify(""), socket.SupervisorAt(system))]);
+        });
     }
 
     /// <summary>Returns the connection of the last check. Any thread.</summary>

@@ -10,6 +10,8 @@ internal interface ITrainCarrier
     /// <summary>Whether this node has opened it.</summary>
     bool IsDialed { get; }
 
+    bool HasEnded { get; }
+
     /// <summary>Returns false if the connection has ended, or is full.</summary>
     bool TryWrite(ReadOnlySpan<byte> train, int segment);
 }
@@ -27,6 +29,9 @@ internal sealed class TrainCarriers
     private readonly ConditionalWeakTable<ActorAddress, ITrainCarrier> _arrivals = [];
 
     private long _carried;
+
+    /// <summary>Whether the connections of this node offer trains.</summary>
+    public bool AreOffered { get; set; }
 
     /// <summary>The bytes of all trains that connections have taken.</summary>
     public long Carried => Interlocked.Read(ref _carried);

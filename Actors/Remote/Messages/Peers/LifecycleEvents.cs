@@ -30,6 +30,7 @@ internal sealed class LifecycleEvents : MinimalActorRef
     {
         (_local, _queue) = (local, EventQueue.Of(local.System));
         _logLevel = Logging.LogLevelFor(local.Provider.RemoteSettings.RemoteLifecycleEventsLogLevel);
+        OfTcp = new(local);
         Path = local.Provider.RootPath / RemotingInternals.Guardian / "actor-udp-events";
         local.System.EventStream.Subscribe(this, typeof(RemotingShutdownEvent));
     }
@@ -37,6 +38,9 @@ internal sealed class LifecycleEvents : MinimalActorRef
     public override ActorPath Path { get; }
 
     public override IActorRefProvider Provider => _local.Provider;
+
+    /// <summary>The events about the connections of Akka's own remoting.</summary>
+    public TcpEvents OfTcp { get; }
 
     /// <summary>How long the shutdown has already waited for slow subscribers.</summary>
     public TimeSpan Waited { get; private set; }

@@ -13,12 +13,12 @@ internal sealed class PassiveConnections : MinimalActorRef
     // A restarted system connects before its last connection has ended.
     private ImmutableDictionary<Address, (int Count, bool HasTransport)> _open = [];
 
-    public PassiveConnections(LocalNode local)
+    public PassiveConnections(LocalNode local, TcpEvents events)
     {
         _local = local;
         Path = local.Provider.RootPath / RemotingInternals.Guardian / "actor-udp-passive";
         if (local.Provider.RemoteSettings.UsePassiveConnections)
-            local.System.EventStream.Subscribe(this, typeof(AssociationEvent));
+            events.Subscribe(this);
     }
 
     public override ActorPath Path { get; }

@@ -76,7 +76,10 @@ internal sealed class RemotePeer : KnownPeer
     public bool IsUsed => !Forwarded.IsEmpty || HasWaiting || OverflowQueue.HasDeadLetters;
 
     /// <summary>Describes <see cref="PeerSnapshot.Throttle"/>; null if there is none.</summary>
-    public string? ThrottleProblem => Snapshot.Throttle is { } throttle ? ReasonText.OfThrottle(Address.ToString(), throttle) : null;
+    public string? ThrottleProblem =>
+        Snapshot is { Throttle: { } throttle, Link: { Rates: not { KeepsTcp: true } } link }
+            ? ReasonText.OfThrottle(Address.ToString(), throttle, link.Rates)
+            : null;
 
     /// <summary>
     /// Whether the node has stopped answering, or can't be reached although there have been messages for it recently. Nodes that

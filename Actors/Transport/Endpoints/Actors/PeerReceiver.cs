@@ -164,6 +164,9 @@ internal sealed class PeerReceiver(
 
     private void Transmit(InboundConnection connection, MonotonicNanos now)
     {
+        // What waits for one path must not keep the peer from taking another one. It asks again for what it misses.
+        if (connection.IsChallengeDue || _heldBack?.Path.Equals(_link.Path) == false)
+            _heldBack = null;
         if (_heldBack is { } earlier)
             Send(earlier.Datagram, earlier.Path);
         var buffer = Buffer();

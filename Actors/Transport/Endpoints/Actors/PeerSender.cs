@@ -92,6 +92,7 @@ internal sealed class PeerSender : EndpointActor, ISender
         _link.RegisterIds();
         _link.Events.NoteRejection();
         _link.Events.NoteLostBatches();
+        _link.Events.NoteChoice();
         _link.Waits.Check();
 
         // 8. Stop, or plan the next turn.
@@ -117,6 +118,8 @@ internal sealed class PeerSender : EndpointActor, ISender
                 return false;
             }
             taken++;
+            if (_socket.Ignores(path))
+                continue;
             var verdict = connection.OnDatagram(new(datagram, now, isFromPeer: _socket.IsFromPeer(path)));
             Services.Counters.Count(verdict);
             if (verdict != Verdict.Ok)
@@ -147,7 +150,10 @@ internal sealed class PeerSender : EndpointActor, ISender
         _link.RaiseTransmitting();
         if (_link.Waits.NeedsAcknowledgement)
             connection.Hurry();
+        var carrier = _socket.Carrier;
         connection.IsMuted = !_socket.Prepare(connection, now);
+        if (_train.IsHeldBack && !ReferenceEquals(carrier, _socket.Carrier))
+            _train.Clear();
 
         // A Retry also shows that the address has received a Hello.
         if (connection.IsPathValidated || connection.State == OutboundState.Proving)
@@ -184,7 +190,7 @@ internal sealed class PeerSender : EndpointActor, ISender
 
     protected override void PostStop()
     {
-        _train.Dispose();
+        _train.Clear();
         using (_link.Owner.Enter())
             _socket.Close();
         base.PostStop();

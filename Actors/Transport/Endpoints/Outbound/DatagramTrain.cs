@@ -10,7 +10,7 @@ namespace ActorUdp.Endpoints;
 /// </summary>
 /// <param name="socket">The socket for the peer.</param>
 /// <param name="maximumDatagram">The size of the largest datagram in bytes.</param>
-internal sealed class DatagramTrain(PeerSocket socket, int maximumDatagram) : IDisposable
+internal sealed class DatagramTrain(PeerSocket socket, int maximumDatagram)
 {
     private readonly DatagramParts _parts = new();
     private byte[]? _buffer;
@@ -86,7 +86,8 @@ internal sealed class DatagramTrain(PeerSocket socket, int maximumDatagram) : ID
         }
     }
 
-    public void Dispose()
+    /// <summary>Drops the datagrams, and returns the buffer. Loss recovery repeats their data.</summary>
+    public void Clear()
     {
         _nextLength = 0;
         IsHeldBack = false;

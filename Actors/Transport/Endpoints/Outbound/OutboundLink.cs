@@ -125,8 +125,14 @@ internal sealed class OutboundLink : EndpointLink
     /// <summary>Whether the link only remembers that Akka's own remoting carries the messages.</summary>
     public bool IsResting => Connection.State == OutboundState.Idle && LastTurn != 0;
 
-    /// <summary>Whether datagrams to the peer travel over TCP now.</summary>
+    /// <summary>Whether datagrams to the peer travel over TCP now, because UDP doesn't work.</summary>
     public bool UsesTcp => (Peer.IsUnadvertised ? _inbound.PathTo(Peer) : _secondPath.Path)?.IsTcp == true;
+
+    /// <summary>Whether data travels over TCP although UDP works, because TCP may be faster.</summary>
+    public bool HasChosenTcp => _dialing.Choice.UsesTcp;
+
+    /// <inheritdoc cref="PathChoice.Rates"/>
+    public PathRates? Rates => _dialing.Choice.Rates;
 
     /// <inheritdoc cref="SecondPath.OnlyProbesPass"/>
     public bool OnlyProbesPass => _secondPath.OnlyProbesPass;

@@ -14,6 +14,7 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
 
     // The trial whose result is in the log.
     private BatchTrial? _reportedBatches;
+    private bool _keepsTcp;
 
     /// <summary>The peer's node name; empty before the first connection.</summary>
     public string NodeName { get; private set; } = "";
@@ -96,6 +97,15 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
         }
         var level = batches.IsRelapse ? LogLevel.InfoLevel : LogLevel.WarningLevel;
         link.Services.Log.Log(level, null, ReasonText.OfBatches(Peer.HostAndPort));
+    }
+
+    /// <summary>Logs when TCP has proved to be faster than UDP, and when it no longer is.</summary>
+    public void NoteChoice()
+    {
+        if (link.Rates is not { } rates || rates.KeepsTcp == _keepsTcp)
+            return;
+        _keepsTcp = rates.KeepsTcp;
+        link.Services.Log.Info(ReasonText.OfChoice(Peer.HostAndPort, rates));
     }
 
     /// <summary>Notes for the health check that a TLS handshake has failed, on any path.</summary>

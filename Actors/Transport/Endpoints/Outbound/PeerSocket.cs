@@ -25,6 +25,10 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     private ArrivalPath? _secondPath;
     private ArrivalPath? _flow;
 
+    // Where data goes instead, because TCP is faster; and whether it has, since the second path was last needed.
+    private ArrivalPath? _chosen;
+    private bool _hasChosen;
+
     // The connection whose dialer is told that this sender's datagrams don't arrive over its flow.
     private InboundLink? _stuckFlow;
 
@@ -53,6 +57,9 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     /// <summary>When <see cref="Prepare"/> must be called again after it has returned false.</summary>
     public long RetryAt { get; private set; }
 
+    /// <summary>The socket for data. If it changes, what waits for the last one must be released.</summary>
+    public IDatagramSocket? Carrier => _chosen?.Socket ?? _socket;
+
     private AddressSearch Search => link.Dialing.Search;
 
     // Whether a turn on the thread pool will open a socket. Answers to datagrams that leave before would be lost with the old one.
@@ -70,8 +77,10 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     {
         RetryAt = Deadline.Never;
         var isReady = Choose(connection, now);
-        connection.HasBatches = _socket?.SendsBatches == true;
-        connection.OnPathKind(isStream: _socket?.IsStream == true);
+        _chosen = link.Dialing.Choice.UsesTcp ? link.SecondPath.Beside : null;
+        _hasChosen = _secondPath is null && (_hasChosen || _chosen is not null);
+        connection.HasBatches = Carrier?.SendsBatches == true;
+        connection.UseCarrier(Carrier is { IsStream: true } tcp ? tcp.DatagramSize : 0, now);
         if (IsOpening)
             link.Dialing.OnSocketDelayed();
         ReportStuck(FindStuckFlow(connection, now));
@@ -88,6 +97,12 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         var isConnected = _own is not null && _own.Socket.LocalEndPoint is not UnixEndPoint;
         return isConnected ? ReferenceEquals(path.Socket, _own!.Socket) : ArrivalPath.IsSame(path.Source, _to);
     }
+
+    /// <summary>
+    /// Whether a datagram asks this node to prove a path that it has only chosen. It gets no answer, so that acknowledgements stay
+    /// on UDP. They then show that UDP works, and the peer sees no change.
+    /// </summary>
+    public bool Ignores(ArrivalPath path) => _hasChosen && path.IsTcp;
 
     /// <summary>The connection has accepted a datagram. The socket that has received it works.</summary>
     public void OnAnswered(ArrivalPath path)
@@ -126,7 +141,9 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         {
             _services.Counters.Sent(segment);
         }
-        var error = _socket!.SendTrain(train, parts, segment, _to, out sent);
+        var error = _chosen is { } tcp && PacketHeader.TypeOf(train) is PacketType.Data or PacketType.Sealed
+            ? SendOver(tcp, train, parts, segment, out sent)
+            : _socket!.SendTrain(train, parts, segment, _to, out sent);
         if (sent > 0)
             _services.Counters.Sent(sent, (sent + segment - 1) / segment);
         if (Problem?.Reason == UnavailableReason.NoRoute)
@@ -175,12 +192,20 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         CloseOwn();
         ReportStuck(null);
         _socket = null;
+        _chosen = null;
         _secondPath = null;
         _flow = null;
         _hint = null;
         _next = null;
         Problem = null;
         link.Dialing.OnSocketsClosed();
+    }
+
+    // Its errors say nothing about the peer. UDP carries what is missing.
+    private static SocketError SendOver(ArrivalPath tcp, Span<byte> train, DatagramParts parts, int segment, out int sent)
+    {
+        var error = tcp.Socket.SendTrain(train, parts, segment, tcp.Source, out sent);
+        return error is SocketError.Success or SocketError.WouldBlock ? error : SocketError.Shutdown;
     }
 
     private bool Choose(OutboundConnection connection, MonotonicNanos now)

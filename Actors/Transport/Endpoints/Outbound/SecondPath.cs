@@ -5,9 +5,9 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Endpoints;
 
 /// <summary>
-/// What carries a peer's datagrams when its address doesn't answer over UDP: TCP, or a flow that the peer has opened.
-/// <see cref="PeerDialing"/> decides when it is tried, used and left. Attempts and probes run on the thread pool, one at a time, and
-/// the sender's next turn gets the result. Owned by the sender actor.
+/// What carries a peer's datagrams when its address doesn't answer over UDP: TCP, or a flow that the peer has opened. TCP also
+/// carries data while it is faster. <see cref="PeerDialing"/> decides when it is tried, used and left. Attempts and
+/// probes run on the thread pool, one at a time, and the sender's next turn gets the result. Owned by the sender actor.
 /// </summary>
 internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : ISecondPath
 {
@@ -50,6 +50,11 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
 
     public virtual bool IsClosed => Flow is not null && Path is null;
 
+    public abstract bool IsOpen { get; }
+
+    /// <summary>Where data travels while <see cref="PathChoice"/> has chosen TCP. Only valid after <see cref="IsOpen"/>.</summary>
+    public ArrivalPath? Beside { get; protected set; }
+
     protected OutboundLink Link => link;
 
     protected InboundLinks Inbound => inbound;
@@ -57,6 +62,8 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
     protected NodeServices Services => link.Services;
 
     public abstract void Try();
+
+    public abstract void Open();
 
     public virtual void Leave()
     {

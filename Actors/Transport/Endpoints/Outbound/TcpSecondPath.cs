@@ -36,12 +36,22 @@ internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, Rou
 
     public override bool IsClosed => Path?.Socket is StreamSocket { IsClosed: true };
 
+    public override bool IsOpen => Beside?.Socket is StreamSocket { IsClosed: false };
+
     private bool IsGateway => Link.Peer.NeedsConnection;
 
     public override void Try()
     {
         var current = Link.Socket.EndPoint?.Address;
         Run(() => TryAsync(current), OnAttempted);
+    }
+
+    public override void Open()
+    {
+        if (!Facts.AllowsSecondPath)
+            return;
+        var current = Link.Socket.EndPoint?.Address;
+        Run(() => TryAsync(current), (attempt, _) => OnOpened(attempt));
     }
 
     public override void Leave()
@@ -54,6 +64,7 @@ internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, Rou
     public override void OnRemoved()
     {
         Path?.Socket.Dispose();
+        Beside?.Socket.Dispose();
         _opened?.Dispose();
     }
 
@@ -61,6 +72,15 @@ internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, Rou
     {
         if (responds)
             Services.Log.Info("{Node} responds over UDP again.", Link.Peer);
+    }
+
+    private void OnOpened(Attempt attempt)
+    {
+        // Only the UDP port may lead to the peer, as behind a NAT.
+        if (attempt.Found is { } found && attempt.Uid == Link.Connection.RemoteUid)
+            Beside = new(found, found.Remote);
+        else
+            attempt.Found?.Dispose();
     }
 
     private void OnAttempted(Attempt attempt, MonotonicNanos now)
@@ -129,7 +149,7 @@ internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, Rou
                 return default;
             }
             _lastAddress = null;
-            return new(found);
+            return new(found, Uid: uid);
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException or ArgumentException)
         {
@@ -176,7 +196,7 @@ internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, Rou
         Link.IsRequested || Inbound.DialersAt(Link.Peer).Any(dialer => dialer.Host == HostCounts.HostOf(endPoint.Serialize()));
 
     /// <summary>The result of an attempt, and why it has failed if there is no other path.</summary>
-    private readonly record struct Attempt(StreamSocket? Found, bool IsRefused = false, Refusal? Problem = null);
+    private readonly record struct Attempt(StreamSocket? Found, bool IsRefused = false, Refusal? Problem = null, ulong Uid = 0);
 }
 
 /// <summary>The parts of a link that only has channels.</summary>

@@ -1,0 +1,221 @@
+namespace ActorUdp.Protocol;
+
+/// <summary>What a connection is doing with its data.</summary>
+/// <param name="Delivered">The bytes that were acknowledged so far.</param>
+/// <param name="HasBacklog">Whether data waits that flow control allows.</param>
+/// <param name="IsInFlight">Whether datagrams wait for their acknowledgement.</param>
+/// <param name="RoundTrip">The shortest one, in nanoseconds.</param>
+internal readonly record struct Transfer(long Delivered, bool HasBacklog, bool IsInFlight, long RoundTrip);
+
+/// <summary>What both paths have delivered, in bytes per second.</summary>
+/// <param name="Udp">During the backlog before the try.</param>
+/// <param name="Tcp">During the try.</param>
+/// <param name="KeepsTcp">Whether TCP was clearly faster in this try, and in the one before it.</param>
+internal sealed record PathRates(double Udp, double Tcp, bool KeepsTcp);
+
+/// <summary>
+/// Chooses between UDP that works and TCP, by one rule: <b>after a lasting backlog, TCP is tried, and stays while it is clearly
+/// faster.</b> The cause doesn't matter: a host without batches, or a network that limits UDP. Pure. Bytes and nanoseconds.
+/// </summary>
+/// <remarks>
+/// Each try ends, so that UDP is measured again. If TCP was faster, the next backlog begins a longer try at once. If it wasn't,
+/// the next try waits for a longer time. So a wrong choice doesn't last, and a right one is rarely questioned.
+/// </remarks>
+internal sealed class PathChoice
+{
+    /// <summary>How many times UDP's rate TCP must deliver. Flows that share a link often differ by less.</summary>
+    public const double ClearGain = 1.5;
+
+    /// <summary>A try ends if nothing has needed it for so long. Transfers often follow each other.</summary>
+    public const long Hold = 15 * MonotonicNanos.PerSecond;
+
+    // Rates are measured in periods. Shorter ones would measure the scheduling of threads, or single round trips.
+    private const long ShortestPeriod = 50 * MonotonicNanos.PerMillisecond;
+    private const int RoundTripsOfPeriod = 3;
+
+    // A backlog lasts if it fills so many periods. A try may fall behind by as many.
+    private const int LastingPeriods = 4;
+
+    // The first try, and the first wait, have so many periods. Periods with a backlog only add up if they are closer.
+    private const int FirstPeriods = 20;
+
+    private GrowingTime _length = new();
+    private GrowingTime _wait = new();
+    private GrowingTime _openWait = new();
+    private Sample _period;
+    private Sample _total;
+    private long _periodLength = ShortestPeriod;
+    private long _periodStart = long.MinValue / 2;
+    private long _polledAt;
+    private long _delivered;
+    private bool _isPeriodValid;
+    private long _neededAt;
+    private long _endsAt;
+    private long _triesAt = long.MinValue;
+    private long _opensAt = long.MinValue;
+    private double _udpRate;
+
+    // The time that the try has gained, compared with a path that is just clearly faster than UDP.
+    private double _lead;
+
+    // The tries in a row that were clearly faster, and whether the current one is among them.
+    private int _wins;
+    private bool _hasWon;
+
+    /// <summary>Whether data uses TCP.</summary>
+    public bool UsesTcp { get; private set; }
+
+    /// <summary>The last result; null if there is none. Any thread.</summary>
+    public PathRates? Rates { get; private set; }
+
+    private long First => FirstPeriods * _periodLength;
+
+    private long Lasting => LastingPeriods * _periodLength;
+
+    /// <summary>Call it in each turn in which the peer answers over UDP, before datagrams are sent.</summary>
+    /// <returns>Whether TCP is wanted. The owner then calls <see cref="Begin"/>, or <see cref="MayOpen"/>.</returns>
+    public bool Poll(in Transfer transfer, long now)
+    {
+        if (Measure(transfer, now) is not { } period)
+            return false;
+        if (!UsesTcp)
+            return HasLasted(period, now) && now >= _triesAt;
+        Judge(period, now);
+        return false;
+    }
+
+    /// <summary>TCP is wanted and open. Data uses it from now on.</summary>
+    public void Begin(long now)
+    {
+        UsesTcp = true;
+        _hasWon = false;
+        _lead = 0;
+        _neededAt = now;
+        _endsAt = now + _length.Next(First);
+    }
+
+    /// <summary>TCP is wanted, but not open. Returns whether the owner may try to open it now.</summary>
+    public bool MayOpen(long now)
+    {
+        if (now < _opensAt)
+            return false;
+        _opensAt = now + _openWait.Next(First);
+        return true;
+    }
+
+    /// <summary>An answer is overdue, or TCP has closed. Data uses UDP from now on, and the current period says nothing.</summary>
+    public void Interrupt(long now)
+    {
+        _isPeriodValid = false;
+        if (UsesTcp)
+            End(now);
+    }
+
+    /// <returns>The period that has just ended; null if none has, or if it says nothing.</returns>
+    private Sample? Measure(in Transfer transfer, long now)
+    {
+        // What waits at the beginning of a turn was left by the last one.
+        var elapsed = now - _polledAt;
+        var isBusy = transfer.HasBacklog || transfer.IsInFlight || transfer.Delivered > _delivered;
+        _period += new Sample(transfer.Delivered - _delivered, isBusy ? elapsed : 0, transfer.HasBacklog ? elapsed : 0, elapsed);
+        _polledAt = now;
+        _delivered = transfer.Delivered;
+        if (now - _periodStart < _periodLength)
+            return null;
+        Sample? ended = _isPeriodValid ? _period : null;
+        _period = default;
+        _periodStart = now;
+        _periodLength = Math.Max(ShortestPeriod, RoundTripsOfPeriod * transfer.RoundTrip);
+        _isPeriodValid = true;
+        return ended;
+    }
+
+    private bool HasLasted(Sample period, long now)
+    {
+        if (!period.HasBacklog || period.Bytes == 0)
+            return false;
+        if (now - _neededAt > period.Length + First)
+            _total = default;
+        _neededAt = now;
+
+        // A pause of this process makes one period long, but no backlog lasting.
+        _total += period with { Length = _periodLength };
+        if (_total.Length < Lasting)
+            return false;
+        _udpRate = _total.Rate;
+        _total = default;
+        return true;
+    }
+
+    private void Judge(Sample period, long now)
+    {
+        // Without a backlog, the application may be the limit. Such a period can't count against the path.
+        var gain = (period.Bytes / (ClearGain * _udpRate)) - period.Busy;
+        if (period.HasBacklog || gain > 0)
+        {
+            _lead = Math.Min(_lead + gain, Lasting);
+            _total += period;
+        }
+        if (period.HasBacklog || period.Bytes > _udpRate * period.Length)
+            _neededAt = now;
+        if (!_hasWon && _lead >= Lasting / 2.0)
+            Win();
+        if (_lead < -Lasting || now >= Math.Min(_endsAt, _neededAt + Hold))
+            End(now);
+    }
+
+    private void Win()
+    {
+        _hasWon = true;
+        _wins++;
+        _openWait = new();
+
+        // One comparison can be chance.
+        if (_wins < 2)
+            return;
+        _wait = new();
+        Report(keepsTcp: true);
+    }
+
+    private void End(long now)
+    {
+        if (!_hasWon)
+        {
+            _wins = 0;
+            _length = new();
+            _triesAt = now + _wait.Next(First);
+            Report(keepsTcp: false);
+        }
+        UsesTcp = false;
+        _total = default;
+    }
+
+    private void Report(bool keepsTcp) =>
+        Rates = new(_udpRate * MonotonicNanos.PerSecond, _total.Rate * MonotonicNanos.PerSecond, keepsTcp);
+
+    /// <param name="Bytes">What was delivered.</param>
+    /// <param name="Busy">The time in which data has waited, or was in flight.</param>
+    /// <param name="Backlog">The time in which data has waited.</param>
+    /// <param name="Length">The whole time.</param>
+    private readonly record struct Sample(long Bytes, long Busy, long Backlog, long Length)
+    {
+        public bool HasBacklog => 2 * Backlog > Length;
+
+        public double Rate => (double)Bytes / Math.Max(Busy, 1);
+
+        public static Sample operator +(Sample a, Sample b) =>
+            new(a.Bytes + b.Bytes, a.Busy + b.Busy, a.Backlog + b.Backlog, a.Length + b.Length);
+    }
+
+    /// <summary>A time that is four times as long with each use, up to that of a relapse.</summary>
+    private struct GrowingTime()
+    {
+        private long _last = 0;
+
+        public long Next(long first)
+        {
+            _last = Math.Max(first, Math.Min(4 * _last, RelapseWait.Longest));
+            return _last;
+        }
+    }
+}
