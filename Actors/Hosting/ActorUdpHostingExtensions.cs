@@ -1,4 +1,5 @@
 using ActorUdp.Configuration;
+using ActorUdp.Protocol;
 using ActorUdp.Remote;
 using Akka.Actor;
 using Akka.Cluster;
@@ -109,6 +110,6 @@ public static class ActorUdpHostingExtensions
             return Task.CompletedTask;
         var state = new TaskCompletionSource<object>(TaskCreationOptions.RunContinuationsAsynchronously);
         cluster.SendCurrentClusterState(system.Provider.CreateFutureRef(state));
-        return Task.WhenAny(state.Task, system.WhenTerminated, Task.Delay(system.Settings.CreationTimeout));
+        return Task.WhenAny(state.Task, system.WhenTerminated, Task.Delay(Durations.ForTimer(system.Settings.CreationTimeout)));
     }
 }

@@ -1,3 +1,4 @@
+using ActorUdp.Protocol;
 using ActorUdp.Remote;
 using Akka;
 using Akka.Actor;
@@ -41,7 +42,7 @@ internal static class WebRequests
             if (shutdown.ShutdownReason is CoordinatedShutdown.ClrExitReason && host.ApplicationStarted.IsCancellationRequested)
             {
                 // They get a third of the time for all waits, because a WebSocket always uses that up.
-                var phase = shutdown.Timeout(CoordinatedShutdown.PhaseBeforeServiceUnbind) * 0.8;
+                var phase = Durations.ForTimer(shutdown.Timeout(CoordinatedShutdown.PhaseBeforeServiceUnbind)) * 0.8;
                 var limit = new[] { _limit, phase, wiring.Local.Settings.GracePeriod / 9 }.Min();
                 var stopped = Task.WhenAny(Task.Run(StopAsync), Task.Delay(limit));
                 await (wiring.Cluster?.WithinBudget(stopped) ?? stopped).ConfigureAwait(false);
@@ -52,7 +53,7 @@ internal static class WebRequests
         async Task StopAsync()
         {
             host.StopApplication();
-            using var abort = new CancellationTokenSource(timeout);
+            using var abort = new CancellationTokenSource(Durations.ForTimer(timeout));
             await stop(abort.Token).ConfigureAwait(false);
         }
     }

@@ -311,7 +311,8 @@ public sealed class UdpTransport : IExtension
             return true;
         try
         {
-            return await link.Waits.WhenDrained().WaitAsync(timeout, _core.Services.Environment.Time).ConfigureAwait(false);
+            var limit = Durations.ForTimer(timeout);
+            return await link.Waits.WhenDrained().WaitAsync(limit, _core.Services.Environment.Time).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {

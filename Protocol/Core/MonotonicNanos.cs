@@ -19,10 +19,10 @@ internal readonly record struct MonotonicNanos(long Value) : IComparable<Monoton
     /// <summary>The origin of the clock.</summary>
     public static MonotonicNanos Zero => default;
 
-    /// <summary>Converts a time span to nanoseconds.</summary>
+    /// <summary>Converts a time span to nanoseconds, within the limit of <see cref="Durations.Finite"/>.</summary>
     /// <param name="span">The time span.</param>
     /// <returns>Nanoseconds.</returns>
-    public static long ToNanos(TimeSpan span) => span.Ticks * 100;
+    public static long ToNanos(TimeSpan span) => Durations.Finite(span).Ticks * 100;
 
     /// <summary>Adds nanoseconds.</summary>
     /// <param name="nanos">The nanoseconds to add; may be negative.</param>

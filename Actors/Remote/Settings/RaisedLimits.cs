@@ -1,5 +1,6 @@
 using ActorUdp.Configuration;
 using ActorUdp.Endpoints;
+using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote.Settings;
 
@@ -51,7 +52,7 @@ internal sealed class RaisedLimits(Config config)
             string[] others = names.Contains(TransportSections.Default)
                 ? []
                 : ["akka.remote.handshake-timeout", $"{TransportSections.Default}.connection-timeout"];
-            var own = config.GetTimeSpan($"{names[0]}.connection-timeout", TimeSpan.FromSeconds(15));
+            var own = Durations.Finite(config.GetTimeSpan($"{names[0]}.connection-timeout", TimeSpan.FromSeconds(15)));
             return others.Where(IsRaised).Select(TimeOf).Append(own).Max();
         }
     }

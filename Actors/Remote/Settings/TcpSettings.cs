@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Configuration;
+using ActorUdp.Protocol;
 using ActorUdp.Sockets;
 
 namespace ActorUdp.Remote.Settings;
@@ -20,7 +21,7 @@ internal sealed class TcpSettings(Config config, IDatagramNetwork network)
     public string Scheme => config.GetBoolean("enable-ssl") ? "ssl.tcp" : "tcp";
 
     /// <summary>The limit for a connection with its handshake.</summary>
-    public TimeSpan Timeout { get; } = config.GetTimeSpan("connection-timeout", TimeSpan.FromSeconds(15));
+    public TimeSpan Timeout { get; } = Durations.ForTimer(config.GetTimeSpan("connection-timeout", TimeSpan.FromSeconds(15)));
 
     private string Hostname => config.GetString("hostname", "")?.Trim() is [_, ..] name ? name : "0.0.0.0";
 

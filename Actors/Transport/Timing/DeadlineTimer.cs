@@ -191,10 +191,7 @@ internal sealed class DeadlineTimer : IDisposable
     private void SetAlarm()
     {
         if (_alarm is not null && _queue.TryPeek(out _, out var at))
-        {
-            var wait = Math.Max(0, at - _clock.Now.Value);
-            _alarm.Change(new TimeSpan((wait + 99) / TimeSpan.NanosecondsPerTick), Timeout.InfiniteTimeSpan);
-        }
+            _alarm.Change(Durations.ForTimer(at - _clock.Now.Value), Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Removes the first deadline from the queue. Returns null if it was postponed.</summary>

@@ -19,8 +19,8 @@ internal sealed class ClientFlow(LocalNode local, RemotePeer peer, Claimant clai
     private FlowWatches Watches => peer.OverflowQueue.Watches!;
 
     private long AcceptablePause =>
-        MonotonicNanos.ToNanos(local.Provider.RemoteSettings.WatchHeartBeatInterval
-            + local.Provider.RemoteSettings.WatchFailureDetectorConfig.GetTimeSpan("acceptable-heartbeat-pause"));
+        MonotonicNanos.ToNanos(local.Provider.RemoteSettings.WatchHeartBeatInterval)
+        + MonotonicNanos.ToNanos(local.Provider.RemoteSettings.WatchFailureDetectorConfig.GetTimeSpan("acceptable-heartbeat-pause"));
 
     /// <summary>The peer of the address gets all new messages, and waits until this one has retired. Any thread.</summary>
     public void ReturnTo(RemotePeer successor)

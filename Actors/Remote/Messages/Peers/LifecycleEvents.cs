@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote.Messages;
 
@@ -109,7 +110,7 @@ internal sealed class LifecycleEvents : MinimalActorRef
             _hasEnded = true;
         }
         var start = Stopwatch.GetTimestamp();
-        _queue.Flush(_local.Provider.RemoteSettings.ShutdownTimeout);
+        _queue.Flush(Durations.ForTimer(_local.Provider.RemoteSettings.ShutdownTimeout));
         (_isTooLate, Waited) = (true, Stopwatch.GetElapsedTime(start));
     }
 

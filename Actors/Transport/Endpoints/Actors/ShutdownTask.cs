@@ -1,3 +1,5 @@
+using ActorUdp.Protocol;
+
 namespace ActorUdp.Endpoints;
 
 /// <summary>Adds the transport to the actor system's coordinated shutdown: it flushes and closes all connections.</summary>
@@ -12,9 +14,9 @@ internal static class ShutdownTask
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "actor-udp-flush", async () =>
         {
             services.BeginShutdown();
-            var phase = shutdown.Timeout(CoordinatedShutdown.PhaseBeforeActorSystemTerminate) - _margin;
-            var flush = services.Settings.ShutdownFlushTimeout < phase ? services.Settings.ShutdownFlushTimeout : phase;
-            await supervisor.Ask<Done>(new ShutDown(flush), phase + _margin).ConfigureAwait(false);
+            var phase = Durations.ForTimer(shutdown.Timeout(CoordinatedShutdown.PhaseBeforeActorSystemTerminate));
+            var flush = new TimeSpan(Math.Clamp((phase - _margin).Ticks, 0, services.Settings.ShutdownFlushTimeout.Ticks));
+            await supervisor.Ask<Done>(new ShutDown(flush), phase).ConfigureAwait(false);
             return Done.Instance;
         });
     }

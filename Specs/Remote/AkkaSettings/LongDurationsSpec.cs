@@ -1,0 +1,130 @@
+using ActorUdp.Remote;
+using Akka.Cluster;
+
+namespace ActorUdp.Specs.Remote.AkkaSettings;
+
+/// <summary>Durations that are too long for a timer of .NET, or for nanoseconds in 64 bits. DotNetty shows that Akka accepts them.</summary>
+public sealed class LongDurationsSpec
+{
+    private const string DotNetty = "dotnetty";
+
+    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
+
+    // Just above 2^31 ms, 2^32 ms, 2^62 ns and 2^63 ns, and far above.
+    private static readonly int[] _days = [25, 50, 53_400, 106_800, 1_000_000];
+
+    private static readonly string[] _keys =
+    [
+        "remote.dot-netty.tcp.connection-timeout",
+        "remote.handshake-timeout",
+        "remote.retry-gate-closed-for",
+        "remote.initial-system-message-delivery-timeout",
+        "remote.flush-wait-on-shutdown",
+        "remote.prune-quarantine-marker-after",
+        "remote.transport-failure-detector.acceptable-heartbeat-pause",
+        "remote.watch-failure-detector.acceptable-heartbeat-pause",
+        "remote.watch-failure-detector.heartbeat-interval",
+        "cluster.failure-detector.acceptable-heartbeat-pause",
+        "cluster.split-brain-resolver.stable-after",
+        "cluster.down-removal-margin",
+        "coordinated-shutdown.phases.cluster-exiting.timeout",
+        "coordinated-shutdown.phases.before-actor-system-terminate.timeout",
+    ];
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData(DotNetty, 106_800)]
+    [InlineData("udp", 106_800)]
+    [InlineData("tcp", 106_800)]
+    [InlineData("tcp", 50)]
+    public Task A_cluster_works_if_all_durations_are_long(string path, int days) =>
+        Works(path, _keys.Select(key => $"akka.{key} = {days} d"));
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
+    [InlineData(DotNetty)]
+    [InlineData("auto")]
+    [InlineData("udp")]
+    [InlineData("tcp")]
+    public async Task A_cluster_works_with_drawn_durations(string path)
+    {
+        var random = new Random((int)SpecSeed.Value);
+        for (var i = 0; i < 4; i++)
+        {
+            var drawn = _keys.Where(_ => random.Next(3) > 0).Select(key => $"akka.{key} = {_days[random.Next(_days.Length)]} d");
+
+            // Akka itself passes this one to a CancellationTokenSource.
+            await Works(path, [.. drawn, $"akka.remote.shutdown-timeout = {random.Next(25, 50)} d"]);
+        }
+    }
+
+    [Theory]
+    [InlineData("infinite")]
+    [InlineData("10675199 d")]
+    public async Task The_longest_times_stay_long(string time)
+    {
+        var settings = $$"""
+            akka.remote { dot-netty.tcp.connection-timeout = {{time}}, initial-system-message-delivery-timeout = {{time}} }
+            """;
+
+        await using var node = RemoteNode.Start("a", Remoting.Udp, settings);
+
+        var local = NodeWiring.Of(node.System)!.Local;
+        var year = (long)TimeSpan.FromDays(365).TotalNanoseconds;
+        Assert.InRange(local.Patience.Answer, year, long.MaxValue / 16);
+        Assert.InRange(local.Patience.System, year, long.MaxValue / 16);
+        Assert.InRange(local.Tcp.Timeout, TimeSpan.FromDays(1), TimeSpan.FromMilliseconds(int.MaxValue));
+    }
+
+    private static async Task Works(string path, IEnumerable<string> durations)
+    {
+        var settings = string.Join('\n', path == DotNetty ? durations : durations.Append($"actor-udp.path = {path}"));
+        try
+        {
+            await JoinTalkAndLeave(path == DotNetty ? Remoting.DotNetty : Remoting.Udp, settings).WaitAsync(_patience);
+        }
+        catch (Exception e)
+        {
+            Assert.Fail($"{e.Message}\nwith these settings:\n{settings}\n{e}");
+        }
+    }
+
+    private static async Task JoinTalkAndLeave(Remoting remoting, string settings)
+    {
+        await using var cluster = new ClusterOfNodes();
+        var stayer = await cluster.Add(remoting, settings: settings);
+        var leaver = await cluster.Add(remoting, settings: settings);
+        var local = stayer.Echo("echo");
+        var echo = await leaver.Resolve(stayer, "echo");
+        var text = new string('x', 100_000);
+        Assert.Equal(text, await echo.Ask<string>(text));
+
+        var watcher = leaver.Probe();
+        await watcher.WatchAsync(echo);
+        stayer.System.Stop(local);
+        await watcher.ExpectTerminatedAsync(echo, _patience);
+
+        var errors = new Errors();
+        leaver.System.EventStream.Subscribe(errors, typeof(LogEvent));
+        await CoordinatedShutdown.Get(leaver.System).Run(CoordinatedShutdown.ClrExitReason.Instance);
+        await Eventually.Holds(() => Cluster.Get(stayer.System).State.Members.Count == 1, () => "The leaver is still a member.");
+        Assert.Empty(errors.Found);
+    }
+
+    /// <summary>Collects the errors of timers and sums. Unlike an actor, it outlives its system.</summary>
+    private sealed class Errors : MinimalActorRef
+    {
+        public System.Collections.Concurrent.ConcurrentQueue<Exception> Found { get; } = [];
+
+        public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems, "/errors");
+
+        public override IActorRefProvider Provider => throw new NotSupportedException();
+
+        protected override void TellInternal(object message, IActorRef sender)
+        {
+            if (((LogEvent)message).Cause?.GetBaseException() is { } cause and (ArgumentException or OverflowException))
+                Found.Enqueue(cause);
+        }
+    }
+}
