@@ -26,7 +26,10 @@ internal sealed class FailoverPort(TransportCore core, ILoggingAdapter log, Akka
     {
         try
         {
-            _listener ??= core.Services.Environment.Network.IdleConnections.Listen(
+            var connections = core.Services.Environment.Network.IdleConnections;
+            if (_listener is null && !connections.CanReset())
+                return false;
+            _listener ??= connections.Listen(
                 new(Bound, core.Services.Settings.FastFailoverPort), _ticket, uid, out _port, _stopped.Token);
         }
         catch (SocketException e)

@@ -112,12 +112,13 @@ internal sealed class TcpSettings(Config config, IDatagramNetwork network)
 
     public void Apply(Socket socket)
     {
-        socket.NoDelay = config.GetBoolean("tcp-nodelay", true);
-        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, config.GetBoolean("tcp-keepalive", true));
+        var options = SocketOptions.Instance;
+        options.TrySet(socket, SocketOption.NoDelay, config.GetBoolean("tcp-nodelay", true) ? 1 : 0);
+        options.TrySet(socket, SocketOption.KeepAlive, config.GetBoolean("tcp-keepalive", true) ? 1 : 0);
         if (SizeOf(config, "receive-buffer-size") is { } receive)
-            socket.ReceiveBufferSize = receive;
+            options.SetBuffer(socket, SocketOption.ReceiveBuffer, receive);
         if (SizeOf(config, "send-buffer-size") is { } send)
-            socket.SendBufferSize = send;
+            options.SetBuffer(socket, SocketOption.SendBuffer, send);
     }
 
     private static int? SizeOf(Config config, string key) =>

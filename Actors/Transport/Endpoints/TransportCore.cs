@@ -140,7 +140,7 @@ internal sealed class TransportCore : IDisposable
         return new SocketBuffers(settings.SocketReceiveBuffer, settings.SocketSendBuffer, services.Reports.OnClamped, poller)
         {
             SegmentationRefused = services.Reports.OnSegmentationRefused,
-            BatchesRefused = services.Reports.OnBatchesRefused,
+            SafeDatagram = settings.DatagramSize,
             Overflowed = services.Counters.SocketOverflow,
         };
     }

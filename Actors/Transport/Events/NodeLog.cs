@@ -112,8 +112,4 @@ internal sealed class NodeLog(TransportClock clock, TransportCounters counters, 
             events.Publish(new SocketBufferClamped(buffer, requested, granted));
         }
     }
-
-    public void OnBatchesRefused() => log.Info(
-        "This system refuses to receive several datagrams with one call (recvmmsg), probably because of a container profile. "
-        + "Each needs a call, which is slower.");
 }

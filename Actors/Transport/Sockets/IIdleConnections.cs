@@ -31,6 +31,10 @@ internal enum IdleState
 /// </summary>
 internal interface IIdleConnections
 {
+    /// <summary>Whether this process can reset connections. If not, it must not listen: its FIN would pass for its end.</summary>
+    /// <exception cref="System.Net.Sockets.SocketException">There is no socket.</exception>
+    bool CanReset() => true;
+
     /// <summary>Whether an address belongs to an interface of this machine.</summary>
     bool IsOwn(IPAddress address);
 

@@ -6,6 +6,7 @@ namespace ActorUdp.Sockets;
 internal interface ISocketPoller
 {
     /// <summary>Adds a socket. The thread calls <see cref="IPolledSocket.Drain"/> when it is readable.</summary>
+    /// <exception cref="System.Net.Sockets.SocketException">The system can't watch another socket.</exception>
     void Add(IPolledSocket socket);
 
     /// <summary>Removes a socket. A running call to <see cref="IPolledSocket.Drain"/> may continue.</summary>

@@ -23,6 +23,12 @@ internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
 
     public static IdleConnections Instance { get; } = new(SocketOptions.Instance);
 
+    public bool CanReset()
+    {
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        return options.TrySet(socket, SocketOption.ResetOnClose, 1);
+    }
+
     public bool IsOwn(IPAddress address)
     {
         try
@@ -126,10 +132,10 @@ internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
     // A connection that the other end has lost is found after 2 s, and a silent one is given up after 12 s.
     private static void KeepAlive(Socket socket, SocketOptions options)
     {
-        options.TrySet(socket, SocketOptionLevel.Socket, SocketOptionName.KeepAlive, 1);
-        options.TrySet(socket, SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 2);
-        options.TrySet(socket, SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 1);
-        options.TrySet(socket, SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 10);
+        options.TrySet(socket, SocketOption.KeepAlive, 1);
+        options.TrySet(socket, SocketOption.KeepAliveTime, 2);
+        options.TrySet(socket, SocketOption.KeepAliveInterval, 1);
+        options.TrySet(socket, SocketOption.KeepAliveCount, 10);
     }
 
     // Dispose would send FIN.

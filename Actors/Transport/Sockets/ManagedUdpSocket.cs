@@ -41,6 +41,8 @@ internal class ManagedUdpSocket : UdpSocket
     {
         if (IsDisposed)
             return SocketError.OperationAborted;
+        if (datagram.Length > LargestSent)
+            return SocketError.MessageSize;
         try
         {
             if (IsConnected)

@@ -21,9 +21,6 @@ internal sealed class StreamSocket : IDatagramSocket
     private const int MaximumWaiting = 128 << 10;
     private const int MaximumUnsent = 128 << 10;
 
-    // TCP_NOTSENT_LOWAT in linux/tcp.h.
-    private const int LinuxNotSentLowWater = 25;
-
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Stream _stream;
@@ -54,9 +51,9 @@ internal sealed class StreamSocket : IDatagramSocket
 
         // Last, because .NET may regard a socket as disconnected after a refusal, although it works.
         options ??= SocketOptions.Instance;
-        options.TrySet(socket, SocketOptionLevel.Tcp, SocketOptionName.NoDelay, 1);
+        options.TrySet(socket, SocketOption.NoDelay, 1);
         if (OperatingSystem.IsLinux())
-            options.TrySetRaw(socket, (int)SocketOptionLevel.Tcp, LinuxNotSentLowWater, MaximumUnsent);
+            options.TrySet(socket, SocketOption.LinuxUnsentLimit, MaximumUnsent);
     }
 
     /// <param name="stream">The connection, which this object owns. Disposing it must not block.</param>

@@ -12,7 +12,8 @@ internal sealed class SystemTcp : ITcpNetwork
 
     public async Task<ITcpConnection> ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancellationToken)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        SocketOptions.Instance.TrySet(socket, SocketOption.NoDelay, 1);
         try
         {
             await socket.ConnectAsync(addresses, port, cancellationToken).ConfigureAwait(false);

@@ -10,10 +10,6 @@ namespace ActorUdp.Sockets;
 /// </summary>
 internal abstract class UdpSocket : IDatagramSocket
 {
-    // Unless they are off, Windows reports ICMP's "port unreachable" and "time exceeded" to unconnected sockets, too (mstcpip.h).
-    private const int SioUdpConnReset = unchecked((int)0x9800000C);
-    private const int SioUdpNetReset = unchecked((int)0x9800000F);
-
     // Akka nodes need the UDP port with the number of their TCP port. If a node may choose its port, Linux gives it an odd one,
     // so connected sockets leave the odd ports free.
     private const int EvenPortAttempts = 5;
@@ -46,6 +42,9 @@ internal abstract class UdpSocket : IDatagramSocket
 
     protected bool IsDisposed => _disposed;
 
+    /// <summary>Larger datagrams get <see cref="SocketError.MessageSize"/>, because the system would fragment them.</summary>
+    protected int LargestSent { get; private set; } = int.MaxValue;
+
     /// <summary>Creates a socket that is bound to an address and receives from all peers.</summary>
     /// <exception cref="SocketException">The address can't be bound.</exception>
     public static UdpSocket Bind(IPEndPoint local, SocketBuffers buffers, int maximumDatagram)
@@ -59,11 +58,10 @@ internal abstract class UdpSocket : IDatagramSocket
                 socket.DualMode = true;
             if (OperatingSystem.IsWindows())
             {
-                buffers.Options.TryControl(socket, SioUdpConnReset, 0);
-                buffers.Options.TryControl(socket, SioUdpNetReset, 0);
+                buffers.Options.TrySet(socket, SocketOption.WindowsPortErrors, 0);
+                buffers.Options.TrySet(socket, SocketOption.WindowsTimeErrors, 0);
             }
             buffers.ApplyTo(socket);
-            Fragmentation.Disable(socket, buffers.Options);
             socket.Bind(local);
             return Create(socket, connected: false, maximumDatagram, buffers);
         }
@@ -130,7 +128,6 @@ internal abstract class UdpSocket : IDatagramSocket
         try
         {
             buffers.ApplyTo(socket);
-            Fragmentation.Disable(socket, buffers.Options);
             socket.Connect(remote);
             if (remote.Equals(socket.LocalEndPoint))
             {
@@ -146,51 +143,12 @@ internal abstract class UdpSocket : IDatagramSocket
         }
     }
 
-    private static UdpSocket Create(Socket socket, bool connected, int maximumDatagram, SocketBuffers buffers) =>
-        buffers.Poller is not null && LinuxUdpSocket.IsSupported
+    private static UdpSocket Create(Socket socket, bool connected, int maximumDatagram, SocketBuffers buffers)
+    {
+        UdpSocket created = buffers.Poller is not null
             ? new LinuxUdpSocket(socket, connected, buffers)
             : new ManagedUdpSocket(socket, connected, maximumDatagram, buffers.Pool) { Group = buffers.Portable };
-}
-
-/// <summary>
-/// Disables IP fragmentation. Datagrams above the path MTU are then lost or refused (EMSGSIZE), which path MTU discovery needs.
-/// The socket also ignores the sizes that ICMP reports, because they can be forged.
-/// </summary>
-internal static class Fragmentation
-{
-    private const int ProtocolIp = 0;
-    private const int ProtocolIpV6 = 41;
-
-    // linux/in.h and linux/in6.h: IP_MTU_DISCOVER, IPV6_MTU_DISCOVER; IP_PMTUDISC_PROBE sets the flag and ignores the kernel's
-    // path MTU.
-    private const int LinuxMtuDiscover = 10;
-    private const int LinuxMtuDiscoverV6 = 23;
-    private const int LinuxProbe = 3;
-
-    // IPV6_DONTFRAG in ws2ipdef.h (Windows) and netinet6/in6.h (BSD, macOS).
-    private const int WindowsDontFragmentV6 = 14;
-    private const int BsdDontFragmentV6 = 62;
-
-    /// <summary>
-    /// Disables fragmentation if the system supports it. Otherwise, datagrams above the path MTU are fragmented.
-    /// </summary>
-    public static void Disable(Socket socket, SocketOptions options)
-    {
-        var isV6 = socket.AddressFamily == AddressFamily.InterNetworkV6;
-
-        // A dual-mode socket needs the options of both versions.
-        if (OperatingSystem.IsLinux())
-        {
-            options.TrySetRaw(socket, ProtocolIp, LinuxMtuDiscover, LinuxProbe);
-            if (isV6)
-                options.TrySetRaw(socket, ProtocolIpV6, LinuxMtuDiscoverV6, LinuxProbe);
-        }
-        else
-        {
-            if (isV6)
-                options.TrySetRaw(socket, ProtocolIpV6, OperatingSystem.IsWindows() ? WindowsDontFragmentV6 : BsdDontFragmentV6, 1);
-            if (!isV6 || socket.DualMode)
-                options.TrySet(socket, SocketOptionLevel.IP, SocketOptionName.DontFragment, 1);
-        }
+        created.LargestSent = Fragmentation.Prevent(socket, connected, buffers);
+        return created;
     }
 }

@@ -57,9 +57,10 @@ internal static class UnixSocketFile
             listening.GetRawSocketOption(LibC.SolSocket, LibC.MemoryInformation, MemoryMarshal.AsBytes(memory));
             return memory[SendMemory] >= memory[SendMemory + 1] ? "its send buffer is full of datagrams that peers don't read" : null;
         }
-        catch (SocketException)
+        catch (SocketException e)
         {
             // Systems that only imitate Linux, such as gVisor, don't tell.
+            FailedCalls.OfProcess.Report("SO_MEMINFO", e.Message, "A unix socket with a full send buffer isn't replaced.");
             return null;
         }
     }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using ActorUdp.Sockets;
 using Microsoft.Win32.SafeHandles;
 
 namespace ActorUdp.Timing;
@@ -28,7 +29,13 @@ internal sealed partial class LinuxAlarm : IDisposable
     public static LinuxAlarm? TryCreate()
     {
         var timer = timerfd_create(Monotonic, CloseOnExec);
-        return timer < 0 ? null : new(new(timer, ownsHandle: true));
+        if (!Works("timerfd_create", timer))
+            return null;
+        var alarm = new LinuxAlarm(new(timer, ownsHandle: true));
+        if (alarm.TryChange(0))
+            return alarm;
+        alarm.Dispose();
+        return null;
     }
 
     /// <summary>Replaces the alarm with one in so many nanoseconds.</summary>
@@ -46,12 +53,19 @@ internal sealed partial class LinuxAlarm : IDisposable
 
     public void Dispose() => _timer.Dispose();
 
+    private static bool Works(string call, int result)
+    {
+        if (result < 0)
+            FailedCalls.OfProcess.Report(call, Marshal.GetLastPInvokeError(), "The transport's thread is woken more often.");
+        return result >= 0;
+    }
+
     private bool TryChange(long nanos)
     {
         try
         {
             var time = new TimerSpec(0, 0, nanos / 1_000_000_000, nanos % 1_000_000_000);
-            return timerfd_settime(_timer, 0, in time, 0) == 0;
+            return Works("timerfd_settime", timerfd_settime(_timer, 0, in time, 0));
         }
         catch (ObjectDisposedException)
         {
@@ -59,10 +73,10 @@ internal sealed partial class LinuxAlarm : IDisposable
         }
     }
 
-    [LibraryImport("libc")]
+    [LibraryImport("libc", SetLastError = true)]
     private static partial int timerfd_create(int clock, int flags);
 
-    [LibraryImport("libc")]
+    [LibraryImport("libc", SetLastError = true)]
     private static partial int timerfd_settime(SafeFileHandle timer, int flags, in TimerSpec value, nint previous);
 
     [StructLayout(LayoutKind.Sequential)]

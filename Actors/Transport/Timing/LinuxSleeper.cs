@@ -1,4 +1,7 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using ActorUdp.Sockets;
+using ActorUdp.Sockets.Linux;
 using Microsoft.Win32.SafeHandles;
 
 namespace ActorUdp.Timing;
@@ -9,16 +12,22 @@ namespace ActorUdp.Timing;
 /// </summary>
 internal sealed partial class LinuxSleeper : ISleeper
 {
+    /// <summary>What a transport loses without this class or without <see cref="SocketPoller"/>.</summary>
+    public const string WithoutSleeper =
+        "Each datagram needs a system call of its own, which is slower, and the transport's timers are up to 1 ms late.";
+
     // These values are the same on all architectures that .NET supports, and in glibc and musl.
     private const int CloseOnExec = 0x80000;
     private const int NonBlocking = 0x800;
     private const short PollIn = 1;
     private const int SetTimerSlack = 29;
 
-    private readonly EventHandle _event;
+    private readonly SafeFileHandle _event;
+    private readonly MonitorSleeper _substitute = new();
     private bool _isTimerSlackSet;
+    private volatile bool _isRefused;
 
-    private LinuxSleeper(EventHandle handle) => _event = handle;
+    private LinuxSleeper(SafeFileHandle handle) => _event = handle;
 
     /// <summary>Returns null if the system doesn't support it.</summary>
     public static LinuxSleeper? TryCreate()
@@ -29,7 +38,10 @@ internal sealed partial class LinuxSleeper : ISleeper
         try
         {
             var handle = eventfd(0, CloseOnExec | NonBlocking);
-            return handle.IsInvalid ? null : new LinuxSleeper(handle);
+            if (!handle.IsInvalid)
+                return new LinuxSleeper(handle);
+            FailedCalls.OfProcess.Report("eventfd", Marshal.GetLastPInvokeError(), WithoutSleeper);
+            return null;
         }
         catch (Exception e) when (e is DllNotFoundException or EntryPointNotFoundException)
         {
@@ -42,7 +54,10 @@ internal sealed partial class LinuxSleeper : ISleeper
 
     public void Sleep(long nanos)
     {
-        if (SleepOn(_event, nanos))
+        // The first refused call returns early, because a wake-up may have missed the substitute.
+        if (_isRefused)
+            _substitute.Sleep(nanos);
+        else if (TrySleepOn(_event, nanos, out var isWoken) && isWoken)
             Clear();
     }
 
@@ -52,23 +67,30 @@ internal sealed partial class LinuxSleeper : ISleeper
     /// <summary>Sleeps until a descriptor is readable, or until the timeout.</summary>
     /// <param name="descriptor">The descriptor. It must also become readable when <see cref="Handle"/> does.</param>
     /// <param name="nanos">The timeout in nanoseconds. <see cref="long.MaxValue"/>: no timeout.</param>
-    /// <returns>Whether the descriptor is readable.</returns>
-    public bool SleepOn(SafeHandle descriptor, long nanos)
+    /// <param name="isReadable">Whether the descriptor is readable.</param>
+    /// <returns>False if the system refuses the call. The caller must then sleep in another way.</returns>
+    public bool TrySleepOn(SafeHandle descriptor, long nanos, out bool isReadable)
     {
-        if (!_isTimerSlackSet)
-        {
-            // By default, the kernel may extend each sleep by 50 µs.
-            _ = prctl(SetTimerSlack, 1);
-            _isTimerSlackSet = true;
-        }
+        isReadable = false;
+        if (_isRefused)
+            return false;
+        ShortenTimerSlack();
         var time = new TimeSpec(nanos / 1_000_000_000, nanos % 1_000_000_000);
+        ref var timeout = ref nanos == long.MaxValue ? ref Unsafe.NullRef<TimeSpec>() : ref time;
         var poll = new PollDescriptor((int)descriptor.DangerousGetHandle(), PollIn);
-        var ready = nanos == long.MaxValue ? ppoll(ref poll, 1, in System.Runtime.CompilerServices.Unsafe.NullRef<TimeSpec>(), 0) : ppoll(ref poll, 1, in time, 0);
-        return ready > 0;
+        var ready = ppoll(ref poll, 1, in timeout, 0);
+        isReadable = ready > 0;
+        if (ready >= 0 || Marshal.GetLastPInvokeError() == SystemErrors.Interrupted)
+            return true;
+        FailedCalls.OfProcess.Report("ppoll", Marshal.GetLastPInvokeError(), "The transport's timers are up to 1 ms late.");
+        _isRefused = true;
+        return false;
     }
 
     public void Wake()
     {
+        if (_isRefused)
+            _substitute.Wake();
         try
         {
             _ = write(_event, 1, sizeof(ulong));
@@ -79,39 +101,43 @@ internal sealed partial class LinuxSleeper : ISleeper
         }
     }
 
-    public void Dispose() => _event.Dispose();
+    public void Dispose()
+    {
+        _event.Dispose();
+        _substitute.Dispose();
+    }
 
-    [LibraryImport("libc")]
-    private static partial EventHandle eventfd(uint initial, int flags);
+    // By default, the kernel may extend each sleep by 50 µs.
+    private void ShortenTimerSlack()
+    {
+        if (_isTimerSlackSet)
+            return;
+        _isTimerSlackSet = true;
+        if (prctl(SetTimerSlack, 1) != 0)
+        {
+            FailedCalls.OfProcess.Report(
+                "PR_SET_TIMERSLACK", Marshal.GetLastPInvokeError(), "The system may delay the transport's timers slightly.");
+        }
+    }
 
-    [LibraryImport("libc")]
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial SafeFileHandle eventfd(uint initial, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
     private static partial int ppoll(ref PollDescriptor descriptors, nuint count, in TimeSpec timeout, nint signals);
 
     [LibraryImport("libc")]
-    private static partial nint read(EventHandle handle, out ulong value, nuint size);
+    private static partial nint read(SafeFileHandle handle, out ulong value, nuint size);
 
     [LibraryImport("libc")]
-    private static partial nint write(EventHandle handle, in ulong value, nuint size);
+    private static partial nint write(SafeFileHandle handle, in ulong value, nuint size);
 
-    [LibraryImport("libc")]
+    [LibraryImport("libc", SetLastError = true)]
     private static partial int prctl(int option, nuint value);
-
-    [LibraryImport("libc")]
-    private static partial int close(nint handle);
 
     [StructLayout(LayoutKind.Sequential)]
     private readonly record struct TimeSpec(long Seconds, long Nanoseconds);
 
     [StructLayout(LayoutKind.Sequential)]
     private record struct PollDescriptor(int Handle, short Events, short ReturnedEvents = 0);
-
-    private sealed class EventHandle : SafeHandleMinusOneIsInvalid
-    {
-        public EventHandle()
-            : base(ownsHandle: true)
-        {
-        }
-
-        protected override bool ReleaseHandle() => close(handle) == 0;
-    }
 }

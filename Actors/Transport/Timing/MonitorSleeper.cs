@@ -1,3 +1,5 @@
+using ActorUdp.Protocol;
+
 namespace ActorUdp.Timing;
 
 /// <summary>Sleeps on a monitor, with a resolution of one millisecond. Works on all systems.</summary>
@@ -6,12 +8,16 @@ internal sealed class MonitorSleeper : ISleeper
     private readonly object _lock = new();
     private bool _isWoken;
 
+    /// <summary>Rounds the timeout of a sleep up.</summary>
+    public static int ToMilliseconds(long nanos) =>
+        nanos == long.MaxValue ? Timeout.Infinite : (int)Math.Ceiling(Durations.ForTimer(nanos).TotalMilliseconds);
+
     public void Sleep(long nanos)
     {
         lock (_lock)
         {
             if (!_isWoken)
-                Monitor.Wait(_lock, nanos == long.MaxValue ? Timeout.Infinite : (int)Math.Min((nanos + 999_999) / 1_000_000, int.MaxValue));
+                Monitor.Wait(_lock, ToMilliseconds(nanos));
             _isWoken = false;
         }
     }

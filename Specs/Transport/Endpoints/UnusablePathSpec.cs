@@ -80,17 +80,6 @@ public sealed class UnusablePathSpec
         Assert.Equal((UnavailableReason.NoRoute, $"this machine can't reach {b.Address}: {error.Message}"), (why.Reason, why.Message));
     }
 
-    [Fact]
-    public async Task Refused_batch_calls_are_logged()
-    {
-        await using var node = Node.Start("a", new FaultyNetwork(), prepare: system => system.EventStream.SetLogLevel(LogLevel.InfoLevel));
-        var log = node.Events<Info>();
-
-        node.Udp.Core.Buffers.BatchesRefused!();
-
-        Assert.Contains("recvmmsg", (await log.Next()).Message.ToString(), StringComparison.Ordinal);
-    }
-
     private sealed class FailingSocket(IDatagramSocket inner, StrongBox<SocketError> error) : FaultySocket(inner)
     {
         public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)

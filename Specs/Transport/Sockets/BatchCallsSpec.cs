@@ -17,7 +17,6 @@ public sealed class BatchCallsSpec : IDisposable
     private readonly List<SocketError> _refusals = [];
     private readonly ReceivePool _pool = new();
     private readonly List<IDisposable> _sockets = [];
-    private int _batchesRefused;
 
     public void Dispose()
     {
@@ -134,6 +133,7 @@ public sealed class BatchCallsSpec : IDisposable
     [LinuxSocketTheory]
     [InlineData(SystemErrors.NotPermitted)]
     [InlineData(SystemErrors.NotImplemented)]
+    [InlineData(SystemErrors.NotSupported)]
     public void A_system_that_refuses_calls_for_several_datagrams_is_asked_once(int error)
     {
         var receiver = Bind();
@@ -146,7 +146,9 @@ public sealed class BatchCallsSpec : IDisposable
         byte[][] sent = [.. Bytes(2_500).Chunk(Segment)];
         Assert.Equal([.. sent, .. sent, .. sent], Taken(receiver).Select(d => d.Bytes));
         Assert.Equal(2, _calls.Refused);
-        Assert.Equal(1, _batchesRefused);
+        List<string> reported = [];
+        _calls.Failed.Subscribe(failed => reported.Add(failed.Name));
+        Assert.Equal(["sendmmsg", "recvmmsg"], reported);
     }
 
     [LinuxSocketFact]
@@ -304,7 +306,7 @@ public sealed class BatchCallsSpec : IDisposable
     }
 
     private SocketBuffers Buffers(SystemCalls calls) =>
-        new(1 << 20, 1 << 20, Clamped: null, new NoPoller()) { Pool = _pool, Calls = calls, SegmentationRefused = (_, error) => _refusals.Add(error), BatchesRefused = () => _batchesRefused++ };
+        new(1 << 20, 1 << 20, Clamped: null, new NoPoller()) { Pool = _pool, Calls = calls, SegmentationRefused = (_, error) => _refusals.Add(error) };
 
     /// <summary>Does nothing, because the spec calls Drain.</summary>
     private sealed class NoPoller : ISocketPoller

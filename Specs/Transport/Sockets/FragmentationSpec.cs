@@ -19,7 +19,7 @@ public sealed class FragmentationSpec
         if (family == AddressFamily.InterNetworkV6)
             socket.DualMode = true;
 
-        Fragmentation.Disable(socket, SocketOptions.Instance);
+        Assert.True(Fragmentation.TryDisable(socket, SocketOptions.Instance));
 
         if (OperatingSystem.IsLinux())
         {

@@ -16,5 +16,5 @@ internal sealed class LinuxSocketTheoryAttribute : TheoryAttribute
 
 internal static class LinuxSockets
 {
-    public static string? Lack => LinuxUdpSocket.IsSupported ? null : "needs Linux with UDP_SEGMENT and UDP_GRO";
+    public static string? Lack => LinuxUdpSocket.IsSupported ? null : "needs Linux";
 }

@@ -52,6 +52,36 @@ public sealed class RefusedOptionsSpec
     }
 
     [Theory]
+    [InlineData("on")]
+    [InlineData("off")]
+    public async Task A_socket_that_may_fragment_sends_no_large_datagram(string batches)
+    {
+        var options = new Ignoring();
+        List<string> reported = [];
+        var settings = $"path = udp, batch-io = {batches}, hostname = \"0.0.0.0\", public-hostname = \"127.0.0.1\"";
+        await using var node = Node.Start("a", NetworkWith(options), $"{settings}, datagram-size = 1300");
+        await node.Udp.Bound;
+        using var peer = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        var to = peer.Client.LocalEndPoint!.Serialize();
+        IDatagramSocket socket = node.Udp.Core.Listener;
+
+        Assert.Equal(SocketError.MessageSize, socket.SendTo(new byte[1_301], to));
+        Assert.Equal(SocketError.MessageSize, socket.SendTrain(new byte[3_000].AsSpan(), 1_301, to, out _));
+        Assert.Equal(SocketError.Success, socket.SendTrain(new byte[3_000].AsSpan(), 1_300, to, out _));
+
+        Assert.Equal(1_300, (await peer.ReceiveAsync().WaitAsync(_patience)).Buffer.Length);
+        options.Failed.Subscribe(failed => reported.Add(failed.Effect));
+        Assert.Single(reported.ToArray(), effect => effect.Contains("IP fragments", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_process_that_cannot_reset_connections_knows_it()
+    {
+        Assert.True(IdleConnections.Instance.CanReset());
+        Assert.False(new IdleConnections(new Ignoring()).CanReset());
+    }
+
+    [Theory]
     [InlineData(SocketError.AddressAlreadyInUse, "Stop the process")]
     [InlineData(SocketError.AccessDenied, " port")]
     [InlineData(SocketError.AddressNotAvailable, "doesn't belong to this machine")]
@@ -112,6 +142,13 @@ public sealed class RefusedOptionsSpec
 
     private static FaultyNetwork NetworkWith(SocketOptions options) =>
         new() { Buffers = buffers => buffers with { Options = options } };
+
+    private sealed class Ignoring : SocketOptions
+    {
+        protected override void Set(int value, Action call)
+        {
+        }
+    }
 
     private sealed class RefusingOne(int number) : SocketOptions
     {

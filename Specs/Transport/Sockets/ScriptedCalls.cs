@@ -52,6 +52,8 @@ internal sealed unsafe class ScriptedCalls : SystemCalls
     public override int ReceiveMessages(SafeHandle socket, MultiMessageHeader* messages, uint count) =>
         BatchError != 0 ? Refuse() : Errors.TryDequeue(out var error) ? -error : Counted(base.ReceiveMessages(socket, messages, Math.Min(count, (uint)MaximumMessages)));
 
+    protected override int ErrorWithoutSocket(bool sends) => BatchError != 0 ? BatchError : base.ErrorWithoutSocket(sends);
+
     private int Refuse()
     {
         Refused++;

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ActorUdp.Sockets;
 using ActorUdp.Timing;
 
 namespace ActorUdp.Endpoints;
@@ -16,20 +17,24 @@ internal sealed class EndpointThreads : IDisposable
 
     private static readonly ConditionalWeakTable<ActorSystem, EndpointThreads> _ofSystem = [];
 
+    private readonly ILoggingAdapter _log;
     private readonly EndpointThread[] _all;
     private readonly int[] _senders;
     private readonly int[] _receivers;
 
     public EndpointThreads(NodeServices services)
     {
+        _log = services.Log;
         var count = services.Environment.Network.IsSimulated ? 0 : services.Settings.Threads;
         _all = [.. Enumerable.Range(0, count).Select(index => NewThread(services, index))];
         _senders = new int[count];
         _receivers = new int[count];
         Timer = First?.Timer ?? new DeadlineTimer(services.Clock, "actor-udp-timer");
         HandlerLock = count > 1 ? new() : null;
-        if (count > 0)
-            _ofSystem.AddOrUpdate(services.System, this);
+        if (count == 0)
+            return;
+        _ofSystem.AddOrUpdate(services.System, this);
+        FailedCalls.OfProcess.Subscribe(Log);
     }
 
     public IReadOnlyList<EndpointThread> All => _all;
@@ -78,6 +83,7 @@ internal sealed class EndpointThreads : IDisposable
 
     public void Dispose()
     {
+        FailedCalls.OfProcess.Unsubscribe(Log);
         Array.ForEach(_all, thread => thread.Dispose());
         Timer.Dispose();
     }
@@ -86,6 +92,9 @@ internal sealed class EndpointThreads : IDisposable
         new(services.Clock, services.Settings.IdleStrategy, NameOf("actor-udp", index), prefersBatches: services.Remoting is not null);
 
     private static string NameOf(string first, int index) => index > 0 ? $"{first}-{index + 1}" : first;
+
+    private void Log(FailedCalls.Entry failed) =>
+        _log.Info("{Call} doesn't work in this process ({Cause}). {Effect}", failed.Name, failed.Cause, failed.Effect);
 
     private int[] CountsOf(EndpointKind kind) => kind == EndpointKind.Receiver ? _receivers : _senders;
 }

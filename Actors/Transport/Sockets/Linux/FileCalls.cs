@@ -18,7 +18,7 @@ internal static partial class FileCalls
     /// Locks a folder for all processes that call this method, see flock(2). Disposing the handle, or the end of the process,
     /// releases the lock.
     /// </summary>
-    /// <returns>Null if the folder can't be read, or is still locked after half a second.</returns>
+    /// <returns>Null if the folder can't be read or locked, or is still locked after half a second.</returns>
     public static SafeFileHandle? LockFolder(string folder)
     {
         var handle = Open(folder, ReadOnly | CloseOnExec);
@@ -26,6 +26,12 @@ internal static partial class FileCalls
         {
             if (Lock(handle, ExclusiveWithoutWaiting) == 0)
                 return handle;
+            var error = Marshal.GetLastPInvokeError();
+            if (error is not (SystemErrors.Again or SystemErrors.Interrupted))
+            {
+                FailedCalls.OfProcess.Report("flock", error, "The file of a closed unix socket stays until a node replaces it.");
+                break;
+            }
             Thread.Sleep(1);
         }
         handle.Dispose();
@@ -50,6 +56,6 @@ internal static partial class FileCalls
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial SafeFileHandle Open(string path, int flags);
 
-    [LibraryImport("libc", EntryPoint = "flock")]
+    [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]
     private static partial int Lock(SafeFileHandle handle, int operation);
 }

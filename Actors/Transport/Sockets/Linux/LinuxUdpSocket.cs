@@ -27,7 +27,6 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
     private readonly SocketAddress _source;
     private readonly Action<IPEndPoint, SocketError>? _segmentationRefused;
     private readonly Action<long>? _overflowed;
-    private readonly Action? _batchesRefused;
 
     // The system refuses segmentation for datagrams of this size and above.
     private volatile int _segmentationLimit = int.MaxValue;
@@ -54,18 +53,21 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
         _source = NewSource(buffers.Options);
         _segmentationRefused = buffers.SegmentationRefused;
         _overflowed = buffers.Overflowed;
-        _batchesRefused = buffers.BatchesRefused;
         if (LocalEndPoint is UnixEndPoint)
         {
             // Unix sockets have no segmentation, and would send a train as one datagram.
             _segmentationLimit = 0;
             return;
         }
-        buffers.Options.TrySetRaw(socket, SolUdp, UdpGro, 1);
-        CountsOverflows = buffers.Options.TrySetRaw(socket, SolSocket, ReceiveOverflow, 1);
+
+        // Each train names its own segment size. A system without the option may ignore that, and send one large datagram.
+        if (!buffers.Options.TrySet(socket, SocketOption.LinuxSegment, 0))
+            _segmentationLimit = 0;
+        buffers.Options.TrySet(socket, SocketOption.LinuxCoalesce, 1);
+        CountsOverflows = buffers.Options.TrySet(socket, SocketOption.LinuxCountDrops, 1);
     }
 
-    /// <summary>Whether the system supports the required options and structures.</summary>
+    /// <summary>Whether this is Linux, with the expected structures.</summary>
     public static bool IsSupported { get; } = Probe();
 
     public SafeHandle Handle => Socket.SafeHandle;
@@ -76,6 +78,8 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
 
     public override SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to)
     {
+        if (datagram.Length > LargestSent)
+            return SocketError.MessageSize;
         try
         {
             return IsDisposed ? SocketError.OperationAborted : ToSocketError(_sender.SendOne(datagram, NameOf(to)));
@@ -96,6 +100,8 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
             return error;
         }
         sent = 0;
+        if (segment > LargestSent)
+            return SocketError.MessageSize;
         try
         {
             return IsDisposed ? SocketError.OperationAborted : ToSocketError(Send(train, segment, NameOf(to), out sent));
@@ -109,7 +115,8 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
     public SocketError SendTrain(Span<byte> train, DatagramParts parts, int segment, SocketAddress to, out int sent)
     {
         var isWhole = train.Length <= segment || segment < _segmentationLimit;
-        if (parts.Count > 0 && isWhole && TryGather(train, parts, segment, to, out var error))
+        var mayGather = parts.Count > 0 && isWhole && segment <= LargestSent;
+        if (mayGather && TryGather(train, parts, segment, to, out var error))
         {
             sent = error == SocketError.Success ? train.Length : 0;
             return error;
@@ -118,6 +125,7 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
         return SendTrain(train, segment, to, out sent);
     }
 
+    /// <exception cref="SocketException">The system can't watch another socket.</exception>
     public override void Start(IDatagramHandler handler)
     {
         _handler = handler;
@@ -160,12 +168,10 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
             return false;
         try
         {
-            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-            socket.SetRawSocketOption(SolUdp, UdpGro, BitConverter.GetBytes(1));
             _ = ControlSpace(0);
             return true;
         }
-        catch (Exception e) when (e is SocketException or TypeInitializationException or DllNotFoundException or EntryPointNotFoundException)
+        catch (TypeInitializationException)
         {
             return false;
         }
@@ -244,7 +250,6 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
             // Only the first train can stay in its buffer, so receive one at a time while there are long trains. A connected
             // socket also receives one at a time, because the kernel has already coalesced the datagrams of its peer.
             var wanted = isBusy && !IsConnected && _trainsSinceLong >= TrainReceiver.MaximumTrains ? TrainReceiver.MaximumTrains : 1;
-            var wasRefused = receiver.IsRefused;
             int error, received;
             lock (_closing)
             {
@@ -252,8 +257,6 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
                     return;
                 error = receiver.Receive(Socket.SafeHandle, buffer, wanted, out received);
             }
-            if (receiver.IsRefused && !wasRefused)
-                _batchesRefused?.Invoke();
             if (error is not (0 or Again))
             {
                 OnReceiveFailed(handler, ToSocketError(error));

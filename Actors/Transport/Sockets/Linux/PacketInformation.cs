@@ -21,7 +21,7 @@ internal static class PacketInformation
     public static void Enable(Socket socket, SocketOptions options)
     {
         var isV6 = socket.AddressFamily == AddressFamily.InterNetworkV6;
-        options.TrySetRaw(socket, isV6 ? SolIpV6 : SolIp, isV6 ? IpV6ReceivePacketInfo : IpPacketInfo, 1);
+        options.TrySet(socket, isV6 ? SocketOption.LinuxPacketInfoV6 : SocketOption.LinuxPacketInfo, 1);
     }
 
     /// <summary>Reads the local address if the control message contains it.</summary>

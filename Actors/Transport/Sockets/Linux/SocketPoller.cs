@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using ActorUdp.Timing;
 using Microsoft.Win32.SafeHandles;
@@ -34,13 +35,10 @@ internal sealed unsafe partial class SocketPoller : ISleeper, ISocketPoller
     {
         _sleeper = sleeper;
         _poll = poll;
-        Control(ControlAdd, sleeper.Handle, WakeId);
-        if (Alarm is not null)
-            Control(ControlAdd, Alarm.Handle, AlarmId);
     }
 
     /// <summary>Ends a sleep, too. Null if the system refuses it.</summary>
-    public LinuxAlarm? Alarm { get; } = LinuxAlarm.TryCreate();
+    public LinuxAlarm? Alarm { get; private set; }
 
     /// <summary>Returns null if the system doesn't support it.</summary>
     public static SocketPoller? TryCreate()
@@ -48,12 +46,12 @@ internal sealed unsafe partial class SocketPoller : ISleeper, ISocketPoller
         if (!LinuxUdpSocket.IsSupported || LinuxSleeper.TryCreate() is not { } sleeper)
             return null;
         var poll = epoll_create1(CloseOnExec);
-        if (poll.IsInvalid)
-        {
-            sleeper.Dispose();
-            return null;
-        }
-        return new SocketPoller(sleeper, poll);
+        var error = poll.IsInvalid ? Marshal.GetLastPInvokeError() : 0;
+        var poller = new SocketPoller(sleeper, poll);
+        if (Works("epoll_create1", error) && poller.TryStart())
+            return poller;
+        poller.Dispose();
+        return null;
     }
 
     public void Add(IPolledSocket socket)
@@ -61,24 +59,28 @@ internal sealed unsafe partial class SocketPoller : ISleeper, ISocketPoller
         var id = (ulong)Interlocked.Increment(ref _lastId);
         _sockets[id] = socket;
         _ids[socket] = id;
-        Control(ControlAdd, socket.Handle, id);
+        var error = Control(ControlAdd, socket.Handle, id);
+        if (error == 0)
+            return;
+
+        // Nobody would read the socket. Those of .NET are no way out, because they need the same call.
+        Remove(socket);
+        FailedCalls.OfProcess.Report("epoll_ctl", error, "A new socket can't receive. Check fs.epoll.max_user_watches.");
+        throw new SocketException((int)SocketError.NoBufferSpaceAvailable, $"epoll_ctl: {Marshal.GetPInvokeErrorMessage(error)}");
     }
 
     public void Remove(IPolledSocket socket)
     {
+        // If this fails, closing the socket removes it.
         if (_ids.TryRemove(socket, out var id) && _sockets.TryRemove(id, out _))
-            Control(ControlDelete, socket.Handle, id);
+            _ = Control(ControlDelete, socket.Handle, id);
     }
 
     /// <summary>Reads all readable sockets without waiting, and resets the wake-up.</summary>
     /// <returns>Whether any socket was readable.</returns>
     public bool Receive()
     {
-        int ready;
-        fixed (byte* events = _events)
-        {
-            ready = epoll_wait(_poll, events, MaximumEvents, 0);
-        }
+        var ready = Wait(milliseconds: 0);
         var any = false;
         _receiver.Polls++;
         for (var i = 0; i < ready; i++)
@@ -102,7 +104,12 @@ internal sealed unsafe partial class SocketPoller : ISleeper, ISocketPoller
     }
 
     /// <summary>Sleeps until a socket is readable, until a wake-up, or until the timeout.</summary>
-    public void Sleep(long nanos) => _sleeper.SleepOn(_poll, nanos);
+    public void Sleep(long nanos)
+    {
+        // The descriptors stay readable for the next Receive.
+        if (!_sleeper.TrySleepOn(_poll, nanos, out _))
+            Wait(MonitorSleeper.ToMilliseconds(nanos));
+    }
 
     public void Wake() => _sleeper.Wake();
 
@@ -113,7 +120,34 @@ internal sealed unsafe partial class SocketPoller : ISleeper, ISocketPoller
         _sleeper.Dispose();
     }
 
-    private void Control(int operation, SafeHandle descriptor, ulong id)
+    private static bool Works(string call, int error)
+    {
+        if (error != 0)
+            FailedCalls.OfProcess.Report(call, error, LinuxSleeper.WithoutSleeper);
+        return error == 0;
+    }
+
+    private bool TryStart()
+    {
+        if (!Works("epoll_ctl", Control(ControlAdd, _sleeper.Handle, WakeId)))
+            return false;
+        if (!Works("epoll_wait", Wait(milliseconds: 0) < 0 ? Marshal.GetLastPInvokeError() : 0))
+            return false;
+        Alarm = LinuxAlarm.TryCreate();
+        return Alarm is null || Works("epoll_ctl", Control(ControlAdd, Alarm.Handle, AlarmId));
+    }
+
+    /// <returns>The number of events, or -1.</returns>
+    private int Wait(int milliseconds)
+    {
+        fixed (byte* events = _events)
+        {
+            return epoll_wait(_poll, events, MaximumEvents, milliseconds);
+        }
+    }
+
+    /// <returns>0, or the system's error number.</returns>
+    private int Control(int operation, SafeHandle descriptor, ulong id)
     {
         var wanted = stackalloc byte[_eventSize];
         *(uint*)wanted = Readable;
@@ -124,7 +158,8 @@ internal sealed unsafe partial class SocketPoller : ISleeper, ISocketPoller
             descriptor.DangerousAddRef(ref added);
             try
             {
-                _ = epoll_ctl(_poll, operation, (int)descriptor.DangerousGetHandle(), wanted);
+                var result = epoll_ctl(_poll, operation, (int)descriptor.DangerousGetHandle(), wanted);
+                return result == 0 ? 0 : Marshal.GetLastPInvokeError();
             }
             finally
             {
@@ -134,15 +169,16 @@ internal sealed unsafe partial class SocketPoller : ISleeper, ISocketPoller
         catch (ObjectDisposedException)
         {
             // The socket or the poller is already closed, which has also removed the registration.
+            return 0;
         }
     }
 
-    [LibraryImport("libc")]
+    [LibraryImport("libc", SetLastError = true)]
     private static partial SafeFileHandle epoll_create1(int flags);
 
-    [LibraryImport("libc")]
+    [LibraryImport("libc", SetLastError = true)]
     private static partial int epoll_ctl(SafeFileHandle poll, int operation, int descriptor, byte* wanted);
 
-    [LibraryImport("libc")]
+    [LibraryImport("libc", SetLastError = true)]
     private static partial int epoll_wait(SafeFileHandle poll, byte* events, int maximum, int timeout);
 }

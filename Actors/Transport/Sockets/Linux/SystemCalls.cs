@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 using static ActorUdp.Sockets.Linux.LibC;
 
 namespace ActorUdp.Sockets.Linux;
@@ -9,12 +10,18 @@ namespace ActorUdp.Sockets.Linux;
 /// </summary>
 internal unsafe partial class SystemCalls
 {
+    private const string OneByOne = "Each datagram needs a system call of its own, which is slower.";
+
+    private static readonly SafeFileHandle _noSocket = new(-1, ownsHandle: false);
+
     protected SystemCalls()
     {
     }
 
     /// <summary>The system calls of the operating system.</summary>
-    public static SystemCalls Instance { get; } = new();
+    public static SystemCalls Instance { get; } = new() { Failed = FailedCalls.OfProcess };
+
+    public FailedCalls Failed { get; private init; } = new();
 
     /// <summary>sendmsg(2). Returns the number of sent bytes.</summary>
     public virtual int SendMessage(SafeHandle socket, in MessageHeader message) => Result((int)Send(socket, message, MsgDontWait));
@@ -31,10 +38,31 @@ internal unsafe partial class SystemCalls
     /// <summary>recvmsg(2). Returns the number of received bytes.</summary>
     public virtual int ReceiveMessage(SafeHandle socket, ref MessageHeader message) => Result((int)Receive(socket, ref message, MsgDontWait));
 
-    /// <summary>
-    /// Whether an error means that the system refuses a call for several messages, as some kernels and container profiles do (seccomp).
-    /// </summary>
-    public static bool IsRefused(int error) => error is SystemErrors.NotPermitted or SystemErrors.NotImplemented;
+    /// <summary>Whether an error of <see cref="SendMessages"/> means that the call isn't available. Reports that.</summary>
+    public bool RefusesSending(int error) => IsRefused("sendmmsg", error, sends: true);
+
+    /// <summary>The same for <see cref="ReceiveMessages"/>.</summary>
+    public bool RefusesReceiving(int error) => IsRefused("recvmmsg", error, sends: false);
+
+    /// <summary>The error of one of these calls without a socket. It is EBADF if the call is available.</summary>
+    protected virtual int ErrorWithoutSocket(bool sends)
+    {
+        var message = default(MultiMessageHeader);
+        return sends
+            ? -Result(SendMany(_noSocket, &message, 1, MsgDontWait))
+            : -Result(ReceiveMany(_noSocket, &message, 1, MsgDontWait, null));
+    }
+
+    // A seccomp profile can choose any error, also one that a firewall or ICMP causes. But it doesn't look at the socket.
+    private bool IsRefused(string call, int error, bool sends)
+    {
+        if (error is <= 0 or SystemErrors.Again or SystemErrors.Interrupted or SystemErrors.BadDescriptor)
+            return false;
+        if (ErrorWithoutSocket(sends) != error)
+            return false;
+        Failed.Report(call, error, OneByOne);
+        return true;
+    }
 
     private static int Result(int returned) => returned < 0 ? -Marshal.GetLastPInvokeError() : returned;
 

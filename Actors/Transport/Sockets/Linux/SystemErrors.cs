@@ -10,6 +10,7 @@ internal static class SystemErrors
     public const int Interrupted = 4;
     public const int InputOutput = 5;
     public const int NoDevice = 6;
+    public const int BadDescriptor = 9;
     public const int Again = 11;
     public const int Invalid = 22;
     public const int NotImplemented = 38;
@@ -24,7 +25,7 @@ internal static class SystemErrors
         // No unix socket has this path, or it is no datagram socket.
         NoEntry or 91 => SocketError.ConnectionRefused,
         Interrupted => SocketError.Interrupted,
-        9 => SocketError.OperationAborted,
+        BadDescriptor => SocketError.OperationAborted,
         Again => SocketError.WouldBlock,
         12 or 105 => SocketError.NoBufferSpaceAvailable,
         14 => SocketError.Fault,

@@ -34,16 +34,24 @@ internal static partial class TimeSlice
             return;
         var attributes = default(Attributes);
         var size = (uint)Unsafe.SizeOf<Attributes>();
-        if (SystemCall(_setAttributes + 1, 0, &attributes, size, 0) == 0 && attributes.Policy == Other)
+        if (SystemCall(_setAttributes + 1, 0, &attributes, size, 0) != 0)
         {
-            attributes.Size = size;
-            attributes.Runtime = Shortest;
-            attributes.Policy = interrupts ? Other : Batch;
-            SystemCall(_setAttributes, 0, &attributes, 0, 0);
+            Report("sched_getattr");
+            return;
         }
+        if (attributes.Policy != Other)
+            return;
+        attributes.Size = size;
+        attributes.Runtime = Shortest;
+        attributes.Policy = interrupts ? Other : Batch;
+        if (SystemCall(_setAttributes, 0, &attributes, 0, 0) != 0)
+            Report("sched_setattr");
     }
 
-    [LibraryImport("libc", EntryPoint = "syscall")]
+    private static void Report(string call) => FailedCalls.OfProcess.Report(
+        call, Marshal.GetLastPInvokeError(), "The transport's thread is scheduled like any other, so it may run later.");
+
+    [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true)]
     private static unsafe partial nint SystemCall(nint number, nint thread, Attributes* attributes, nuint first, nuint second);
 
     /// <summary>struct sched_attr, its first published size.</summary>

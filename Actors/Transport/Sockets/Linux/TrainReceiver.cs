@@ -51,7 +51,7 @@ internal sealed unsafe class TrainReceiver(SystemCalls calls)
     {
         Prepare(first, wanted);
         received = Receive(socket, wanted);
-        if (!IsRefused && SystemCalls.IsRefused(-received))
+        if (!IsRefused && calls.RefusesReceiving(-received))
         {
             IsRefused = true;
             received = Receive(socket, wanted);

@@ -112,12 +112,10 @@ internal sealed unsafe class TrainSender(SystemCalls calls, SafeHandle socket)
             {
                 // A call returns an error only if it concerns the first datagram. Otherwise, the next call returns it.
                 var result = _isRefused ? 0 : calls.SendMessages(socket, messages + taken, (uint)(count - taken));
-                if (_isRefused || SystemCalls.IsRefused(-result))
-                {
-                    // A firewall causes the same error, but not only for this call.
+                if (calls.RefusesSending(-result))
+                    _isRefused = true;
+                if (_isRefused)
                     result = Math.Min(calls.SendMessage(socket, messages[taken].Header), 1);
-                    _isRefused |= result > 0;
-                }
                 error = Math.Max(-result, 0);
                 taken += Math.Max(result, 0);
             }

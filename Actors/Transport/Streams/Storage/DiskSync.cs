@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using ActorUdp.Sockets;
 using Microsoft.Win32.SafeHandles;
 
 namespace ActorUdp.Streams;
@@ -94,6 +95,7 @@ internal static partial class DiskSync
         var error = Marshal.GetLastPInvokeError();
         if (error is DeviceFailed or NoSpace)
             ThrowIfFailed(error);
+        FailedCalls.OfProcess.Report("sync_file_range", error, "The flush at the end of a file may take longer.");
     }
 
     /// <summary>
@@ -102,8 +104,9 @@ internal static partial class DiskSync
     /// </summary>
     public static void DropCache(SafeFileHandle file)
     {
-        if (OperatingSystem.IsLinux())
-            _ = posix_fadvise(file, 0, 0, DontNeed);
+        var error = OperatingSystem.IsLinux() ? posix_fadvise(file, 0, 0, DontNeed) : 0;
+        if (error != 0)
+            FailedCalls.OfProcess.Report("posix_fadvise", error, "A resumed transfer checks the cache, and not the disk.");
     }
 
     /// <summary>Opens a folder on Unix, where .NET refuses that.</summary>

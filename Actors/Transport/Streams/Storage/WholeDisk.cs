@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using ActorUdp.Sockets;
 using Microsoft.Win32.SafeHandles;
 
 namespace ActorUdp.Streams;
@@ -44,7 +45,10 @@ internal sealed partial class WholeDisk : IDisposable
     private static bool IsCallAllowed()
     {
         using var none = new SafeFileHandle(-1, ownsHandle: false);
-        return DiskSync.Call(() => syncfs(none)) == BadDescriptor;
+        var error = DiskSync.Call(() => syncfs(none));
+        if (error != BadDescriptor)
+            FailedCalls.OfProcess.Report("syncfs", error, "Each file is flushed on its own, which is slower.");
+        return error == BadDescriptor;
     }
 
     [LibraryImport("libc", SetLastError = true)]
