@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
+using ActorUdp.Protocol;
 using ActorUdp.Security;
 using ActorUdp.Sockets;
 using Akka.Remote.Transport;
@@ -52,7 +52,7 @@ internal sealed class TcpTransport : Transport, IDisposable
     /// <summary>The bytes that may wait in a connection. Above that, Akka keeps the messages, and serializes them again.</summary>
     public long MaximumUnsent => _local.Core?.Services.Settings.OverflowQueue ?? RemoteDefaults.Settings.OverflowQueue;
 
-    public TimeSpan FlushTimeout => _local.Provider.RemoteSettings.FlushWait;
+    public TimeSpan FlushTimeout => Durations.ForTimer(_local.Provider.RemoteSettings.FlushWait);
 
     public override bool IsResponsibleFor(Address remote) => true;
 
