@@ -7,19 +7,27 @@ using Akka.Serialization;
 
 namespace ActorUdp.Specs;
 
-/// <summary>Drops the datagrams that a node sends, as long as it is closed. Doesn't affect TCP. Thread-safe.</summary>
+/// <summary>Drops the datagrams that a node sends, as long as it is closed or limits them. Doesn't affect TCP. Thread-safe.</summary>
 internal sealed class Firewall
 {
     private readonly Clock _clock = new();
     private readonly ConcurrentBag<Socket> _sockets = [];
     private volatile bool _isClosed;
+    private readonly Lock _limiting = new();
     private Action? _beforeDatagram;
+    private double _busyUntil;
 
     public bool IsClosed
     {
         get => _isClosed;
         set => _isClosed = value;
     }
+
+    /// <summary>The bytes that pass in a second, in bursts of a quarter of that; 0: all.</summary>
+    public int Limit { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>What each send returns while the firewall is closed.</summary>
+    public SocketError Error { get; init; } = SocketError.Success;
 
     /// <summary>Returns the addresses of a host name for datagrams; by default the system does.</summary>
     public Func<string, Task<IPAddress[]>> Names { get; init; } = SystemNetwork.Instance.Resolve;
@@ -65,6 +73,21 @@ internal sealed class Firewall
         return [];
     });
 
+    private bool Exceeds(int bytes)
+    {
+        if (Limit is not (> 0 and var limit))
+            return false;
+        var now = TimeProvider.System.GetElapsedTime(0).TotalSeconds;
+        lock (_limiting)
+        {
+            var until = Math.Max(_busyUntil, now) + ((double)bytes / limit);
+            if (until > now + 0.25)
+                return true;
+            _busyUntil = until;
+            return false;
+        }
+    }
+
     private Socket Wrap(IDatagramSocket inner)
     {
         var socket = new Socket(inner, this);
@@ -88,8 +111,11 @@ internal sealed class Firewall
             if (firewall.IsClosed)
             {
                 firewall.OnDropped?.Invoke(train);
-                return SocketError.Success;
+                sent = firewall.Error == SocketError.Success ? sent : 0;
+                return firewall.Error;
             }
+            if (firewall.Exceeds(train.Length))
+                return SocketError.Success;
             Interlocked.Exchange(ref firewall._beforeDatagram, null)?.Invoke();
             return base.SendTrain(train, segment, to, out sent);
         }

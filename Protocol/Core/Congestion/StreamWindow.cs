@@ -32,6 +32,9 @@ internal sealed class StreamWindow(long maximum) : ICongestionController
     // The round trip without this flow's own queue.
     private long _floor = long.MaxValue;
     private long _emptiedAt = long.MinValue;
+
+    // The short round trips right after a drain don't show that the path has room.
+    private long _drainedAt = long.MinValue;
     private long _drainsAt = long.MinValue;
     private long _roundStart = long.MinValue;
     private long _deliveredAtStart;
@@ -55,10 +58,11 @@ internal sealed class StreamWindow(long maximum) : ICongestionController
 
         // On a long path, a shorter wait would let the window grow more slowly than TCP's.
         var wait = Math.Max(Wait, sample.Rtt.Minimum);
-        if (sample.IsWindowLimited && rtt < _floor + (wait / 2))
+        var hasRoom = rtt < _floor + (wait / 2) && sample.SentAt > _drainedAt;
+        if (sample.IsWindowLimited && hasRoom)
             _window += sample.Bytes;
         _lowestOfRound = Math.Min(_lowestOfRound, rtt);
-        if (sample.SentAt >= _roundStart && sample.Now - wait >= _roundStart)
+        if (sample.Now - _floor - wait >= _roundStart)
             EndRound(sample, wait);
         var largest = sample.Rtt.Minimum < RttEstimator.LocalPath ? ShortPathWindow : maximum;
         _window = Math.Min(Math.Max(_window, Smallest), Math.Min(largest, maximum));
@@ -80,6 +84,8 @@ internal sealed class StreamWindow(long maximum) : ICongestionController
         // Heartbeats don't wait, so some bytes may always be in flight.
         if (sample.BytesInFlight >= _datagramSize)
             return;
+        if (IsDraining)
+            _drainedAt = sample.Now;
         IsDraining = false;
         _emptiedAt = Math.Min(_emptiedAt, sample.Now);
     }

@@ -96,7 +96,7 @@ public sealed class TlsPathSpec : TwoPathsSpec
     }
 
     /// <summary>Settings of Akka's TCP transport with a certificate in a file.</summary>
-    private sealed class TlsSettings : IDisposable
+    internal sealed class TlsSettings : IDisposable
     {
         // Creating an RSA key takes up to a second.
         private static readonly byte[] _certificate = CreateCertificate();

@@ -184,6 +184,12 @@ internal sealed class AkkaSecondPath(
         reached.Remove(Link);
     }
 
+    public override void Leave()
+    {
+        socket.WasNeeded |= Link.UsesTcp;
+        base.Leave();
+    }
+
     public override void OnNotNeeded()
     {
         Problem = null;

@@ -34,7 +34,10 @@ internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSoc
 
     public TrainCarriers Carriers { get; } = new();
 
-    /// <summary>The number of frames and messages sent. Benchmarks check that there are none.</summary>
+    /// <summary>Whether a connection has left it since the last reset, after UDP had failed. Benchmarks check that.</summary>
+    public bool WasNeeded { get; set; }
+
+    /// <summary>The number of frames and messages sent.</summary>
     public long Sent { get; private set; }
 
     // The path without UID remains valid when the node restarts.

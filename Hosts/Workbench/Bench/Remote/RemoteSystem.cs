@@ -36,7 +36,6 @@ internal class RemoteSystem : IEnd
     private readonly Socket? _occupied;
     private readonly ActivityListener? _spans;
     private readonly bool _isRelease;
-    private long _datagramsOverTcp;
 
     public RemoteSystem(BenchOptions options, NodePlace place)
     {
@@ -137,16 +136,16 @@ internal class RemoteSystem : IEnd
         if (_path is null)
             return OrderNumber.Problem;
 
-        // A release has other internals.
-        var overTcp = _isRelease ? 0 : NewDatagramsOverTcp();
+        // A release has other internals. A try of TCP beside UDP that works is a part of what is measured.
+        var hasUdpFailed = !_isRelease && TakeFailureOfUdp();
         return FindStray() is { } stray ? $"messages to {stray.Address} took {stray.Path}, not {_path}"
-            : _path == RemotePath.Udp && overTcp != 0 ? $"{overTcp} datagrams took TCP"
+            : _path == RemotePath.Udp && hasUdpFailed ? "datagrams took TCP, because UDP had failed"
             : OrderNumber.Problem;
     }
 
-    /// <summary>Returns whether the node has sent anything over TCP since the last call.</summary>
-    public bool HasUsedTcp() =>
-        _path is null || NewDatagramsOverTcp() != 0 || RemotePeerStatus.Of(System).Any(peer => peer.Path == RemotePath.AkkaRemote);
+    /// <summary>Returns whether the node has needed TCP since the last call.</summary>
+    public bool HasUsedTcp() => _path is null || TakeFailureOfUdp()
+        || RemotePeerStatus.Of(System).Any(peer => peer.Path is RemotePath.Tcp or RemotePath.AkkaRemote);
 
     private static RemotePath? PathOf(BenchOptions options) => options.Main switch
     {
@@ -156,10 +155,12 @@ internal class RemoteSystem : IEnd
         _ => null,
     };
 
-    private long NewDatagramsOverTcp()
+    private bool TakeFailureOfUdp()
     {
-        (var before, _datagramsOverTcp) = (_datagramsOverTcp, NodeWiring.Of(System)!.Links.Socket.Sent);
-        return _datagramsOverTcp - before;
+        var socket = NodeWiring.Of(System)!.Links.Socket;
+        var wasNeeded = socket.WasNeeded;
+        socket.WasNeeded = false;
+        return wasNeeded;
     }
 
     private RemotePeerStatus? FindStray() =>
