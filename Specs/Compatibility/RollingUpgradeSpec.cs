@@ -7,15 +7,31 @@ namespace ActorUdp.Specs.Compatibility;
 [CollectionDefinition(nameof(RollingUpgradeSpec), DisableParallelization = true)]
 [Collection(nameof(RollingUpgradeSpec))]
 [Trait("Runs", "Audit")]
-public class RollingUpgradeSpec
+public sealed class RollingUpgradeSpec : IDisposable
 {
+    private const string WithoutBatches = "actor-udp { batch-io = off, maximum-datagram-size = 1472 }";
+
+    private readonly TempFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
     /// <summary>
     /// Akka loses messages to entities that move, with every transport, so these are repeated until they are answered. Of the messages to
     /// ordinary actors, each must arrive once and in order, also the last ones of a node that shuts down.
     /// </summary>
-    [Fact]
-    public async Task No_message_is_lost_during_an_upgrade_and_back()
+    /// <param name="path">The path that messages must take; null: the nodes choose it during long transfers.</param>
+    /// <param name="network">What all nodes get: a word of <c>NodeOptions</c>. With "tcp", no datagram reaches a node.</param>
+    /// <param name="hasSecret">Whether all nodes have a secret.</param>
+    [Theory]
+    [InlineData("Udp", "udp", false)]
+    [InlineData("Udp", "udp", true)]
+    [InlineData("Tcp", "tcp", false)]
+    [InlineData("Tcp", "tcp", true)]
+    [InlineData("Tcp", "hocon=actor-udp.path = tcp", false)]
+    [InlineData(null, $"hocon={WithoutBatches}", false)]
+    public async Task No_message_is_lost_during_an_upgrade_and_back(string? path, string network, bool hasSecret)
     {
+        string[] options = hasSecret ? [network, $"secret-file={await WriteSecretAsync()}"] : [network];
         var today = NodesProcess.Of(await Builds.Today);
         var release = NodesProcess.Of(await Builds.Last);
         var step = "while a cluster of the last release starts";
@@ -23,11 +39,14 @@ public class RollingUpgradeSpec
         {
             List<Member> nodes = [];
             for (var i = 0; i < 3; i++)
-                nodes.Add(await StartAsync(release, $"node {i}", [.. nodes.Take(1).Select(seed => $"seed={seed.Address}")]));
+            {
+                var seeds = nodes.Take(1).Select(seed => $"seed={seed.Address}");
+                nodes.Add(await StartAsync(release, $"node {i}", [.. options, .. seeds]));
+            }
 
             // They stay. Each sends messages to all others.
             var clients = await Task.WhenAll(new[] { release, today }.Select(
-                process => StartAsync(process, $"client of {process.Version}", "client", $"seed={nodes[0].Address}")));
+                process => StartAsync(process, $"client of {process.Version}", [.. options, "client", $"seed={nodes[0].Address}"])));
             await Task.WhenAll(clients.SelectMany(from => Except(clients, from).Select(to => AddTargetAsync(from, to))));
             await Task.WhenAll(clients.Select(client => client.DoAsync("start load")));
             await Task.WhenAll(nodes.Select(node => ConnectAsync(node, clients)));
@@ -39,9 +58,12 @@ public class RollingUpgradeSpec
                     (var from, var to) = isBack ? (node with { Process = today }, node) : (node, node with { Process = today });
                     step = $"when a node of {from.Process.Version} is replaced by one of {to.Process.Version}";
                     await StopAsync(from, clients);
-                    await to.DoAsync("start cluster", $"port={node.Address.Split(':')[^1]}", $"seed={clients[^1].Address}");
+                    var port = node.Address.Split(':')[^1];
+                    await to.DoAsync("start cluster", [.. options, $"port={port}", $"seed={clients[^1].Address}"]);
                     await ConnectAsync(to, clients);
                     await Task.WhenAll(clients.Select(client => client.DoAsync("wait for answers", node.Address)));
+                    foreach (var client in clients)
+                        await Task.WhenAll(UsePathAsync(client, to, path), UsePathAsync(to, client, path));
                 }
             }
             step = "after an upgrade and back";
@@ -60,6 +82,15 @@ public class RollingUpgradeSpec
             Assert.Fail($"Messages are lost {step}: {e.Message}");
         }
     }
+
+    private async Task<string> WriteSecretAsync()
+    {
+        await File.WriteAllTextAsync(_folder["secret"], await Builds.RunAsync("dotnet", (await Builds.Last).Command, "secret"));
+        return _folder["secret"];
+    }
+
+    private static Task<string> UsePathAsync(Member from, Member to, string? path) =>
+        path is null ? from.DoAsync("transfer", to.Address) : from.DoAsync("wait for path", to.Address, path);
 
     private static IEnumerable<Member> Except(Member[] clients, Member one) => clients.Where(client => client != one);
 

@@ -62,6 +62,7 @@ internal sealed class ClusterNode : INode
         var customers = host.Services.GetRequiredService<IRequiredActor<Customer>>().ActorRef;
         Orders = new Orders(_system, customers);
         Load = new Load(_system, customers);
+        Transfers = new LongTransfers(_system);
         Failovers = new Failovers(_system);
     }
 
@@ -71,6 +72,8 @@ internal sealed class ClusterNode : INode
 
     /// <summary>What this node sends while others are replaced.</summary>
     public Load Load { get; }
+
+    public LongTransfers Transfers { get; }
 
     public Failovers Failovers { get; }
 
@@ -84,6 +87,7 @@ internal sealed class ClusterNode : INode
         builder.Services.AddHealthChecks();
         builder.Services.AddAkka("shop", akka => akka
             .AddHocon(options.HasFastFailover ? Settings : $"{Settings}\n{Intervals}", HoconAddMode.Prepend)
+            .AddHocon($"akka.loglevel = WARNING\n{options.Hocon}", HoconAddMode.Prepend)
             .WithRemoting("127.0.0.1", port)
             .WithClustering(new ClusterOptions { Roles = [options.IsClient ? "web" : CustomersExtensions.Role] })
             .WithActorUdp(udp =>
@@ -132,6 +136,11 @@ internal sealed class ClusterNode : INode
         if (_path == RemotePath.Udp)
             await CheckHealthAsync();
     }
+
+    /// <summary>Waits until messages to a peer take a path.</summary>
+    public Task WaitForPathAsync(string peer, RemotePath path) => Expect.Becomes(
+        () => RemotePeerStatus.Of(_system).Any(known => known.Address == Akka.Actor.Address.Parse(peer) && known.Path == path),
+        $"messages to {peer} use {path}");
 
     public async Task StopAsync()
     {

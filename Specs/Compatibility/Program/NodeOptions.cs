@@ -15,6 +15,9 @@ internal sealed class NodeOptions(IReadOnlyList<string> words)
 
     public bool UsesTcp => words.Contains("tcp");
 
+    /// <summary>Further settings of a member of a cluster.</summary>
+    public string Hocon => Value("hocon") ?? "";
+
     public bool Compresses => words.Contains("compression");
 
     public bool Traces => words.Contains("traces");

@@ -113,6 +113,12 @@ internal static class Nodes
                 return "";
             case "remove target":
                 return await Load(name).RemoveTargetAsync(arguments[0]);
+            case "wait for path":
+                await Cluster(name).WaitForPathAsync(arguments[0], Enum.Parse<Remote.RemotePath>(arguments[1]));
+                return "";
+            case "transfer":
+                await Cluster(name).Transfers.RunAsync(arguments[0]);
+                return "";
             case "check messages":
                 await Load(name).CheckAsync(arguments[0]);
                 return "";
