@@ -62,14 +62,11 @@ public static class FaultSearch
         ArgumentNullException.ThrowIfNull(test);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(seeds);
         var name = testName is null || testName.Contains('\n', StringComparison.Ordinal) ? nameof(test) : testName;
-
-        // A test of an earlier release may count its calls.
-        var mayRepeat = mode.IsThorough || Rewriting.IsOn;
         SortedSet<string> all = new(StringComparer.Ordinal);
         foreach (var seed in Enumerable.Range(firstSeed, seeds))
         {
             var run = await SeedRun.Of(test, seed, mode).ConfigureAwait(false);
-            if (mayRepeat && (seed == firstSeed || run.Failure is not null))
+            if (seed == firstSeed || run.Failure is not null)
                 run = Merge(run, await SeedRun.Of(test, seed, mode).ConfigureAwait(false));
             if (run.Failure is { } failure)
                 throw Report(run, failure, name, mode);

@@ -184,7 +184,7 @@ public sealed class PeerChannel
         var message = new MessageWriter(link, _channel, stackalloc byte[TraceContext.Length + CompressedFormat.MaximumHeader + Envelope.MaximumLength]);
         if (IsTraced
             && TraceContext.Current is { } activity
-            && message.Allows(Features.Traces)
+            && message.IsConnected
             && payload.Length <= message.Connection.MaximumMessage(_channel) - Envelope.MaximumLength - TraceContext.Length)
         {
             TraceContext.Write(message.Head.Reserve(TraceContext.Length), activity);

@@ -8,7 +8,7 @@ namespace ActorUdp;
 /// <param name="minimum">The minimum, or null for types without a range.</param>
 /// <param name="maximum">The maximum, or null for types without a range.</param>
 [AttributeUsage(AttributeTargets.Property)]
-public class SettingAttribute(string key, string? minimum = null, string? maximum = null) : Attribute
+internal class SettingAttribute(string key, string? minimum = null, string? maximum = null) : Attribute
 {
     /// <summary>The path of the key within the section <c>actor-udp</c>.</summary>
     public string Key { get; } = key;

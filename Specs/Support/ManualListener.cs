@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
@@ -35,9 +34,6 @@ internal sealed class ManualListener : IDisposable
     public string Address { get; }
 
     public int Port => ((IPEndPoint)_socket.LocalEndPoint!).Port;
-
-    /// <summary>Whether its Welcome contains no features, like that of an older version.</summary>
-    public bool HasNoFeatures { get; init; }
 
     public int Messages { get; private set; }
 
@@ -139,12 +135,6 @@ internal sealed class ManualListener : IDisposable
                 _byDialer[hello.ConnectionId] = _byId[id] = connection;
             }
             length = connection.WriteWelcome(_reply);
-            if (HasNoFeatures)
-            {
-                _reply[PacketHeader.Size + WelcomeMessage.FeaturesOffset] = 0;
-                var end = length - Datagram.TrailerSize;
-                BinaryPrimitives.WriteUInt32LittleEndian(_reply.AsSpan(end), Crc32C.Compute(_reply.AsSpan(0, end)));
-            }
         }
         Send(length, source);
     }

@@ -64,7 +64,4 @@ public enum SnapshotStatus : byte
 
     /// <summary>The snapshot has too many files, or their paths are too long. Nothing was sent.</summary>
     TooLarge,
-
-    /// <summary>The receiver has a release that can't take so many files, or subfolders.</summary>
-    ReceiverTooOld,
 }

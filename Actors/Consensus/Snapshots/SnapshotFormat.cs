@@ -16,9 +16,6 @@ internal static class SnapshotFormat
     /// <summary>How many files the metadata can name.</summary>
     public const int FewFiles = byte.MaxValue;
 
-    /// <summary>What receivers answer to other metadata. For releases up to 0.7.0, that includes all with a list.</summary>
-    public const string Invalid = "the metadata of the snapshot is not valid";
-
     private const int MaximumLength = 4_096;
 
     // The sum of 255 such lengths doesn't overflow.

@@ -117,10 +117,6 @@ internal sealed class SnapshotSends(UdpTransport udp, ReplicaRegistry replicas, 
 
         // Receivers only cancel a snapshot for a newer one.
         _ when stream.Refusal == StreamRefusal.Cancelled => new SnapshotResult(SnapshotStatus.Superseded, stream.Text),
-        _ when stream is { Refusal: StreamRefusal.ProtocolViolation, Text: SnapshotFormat.Invalid } => new SnapshotResult(
-            SnapshotStatus.ReceiverTooOld,
-            $"the receiver has ActorUdp 0.7.0 or earlier, which takes at most {SnapshotFormat.FewFiles} files without subfolders, "
-                + "with about 4,000 bytes for their names and the data; update it"),
         _ => new SnapshotResult(SnapshotStatus.Refused, stream.Text),
     };
 

@@ -86,7 +86,7 @@ internal sealed class SnapshotStore : StreamStore
     private static SnapshotMetadata Read(StreamOffer offer)
     {
         var metadata = SnapshotFormat.TryRead(offer.Metadata.Span)
-            ?? throw new StreamRefusedException(StreamRefusal.ProtocolViolation, SnapshotFormat.Invalid);
+            ?? throw new StreamRefusedException(StreamRefusal.ProtocolViolation, "the metadata of the snapshot is not valid");
         if (metadata.Files is null && !(offer.Length >= metadata.ListLength))
             throw FileList.Invalid();
         foreach (var file in metadata.Files ?? [])

@@ -48,9 +48,6 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
     /// <summary>Whether the member has the setting; null while that isn't known.</summary>
     public bool? HasFeature { get; private set; }
 
-    /// <summary>Whether the member reads lists, and says by itself when its vote changes. False while that isn't known.</summary>
-    public bool HasLists { get; private set; }
-
     public Suspicion<UniqueAddress>? Suspicion { get; private set; }
 
     /// <summary>What this node has asked and done because of the suspicion; null if there is none.</summary>
@@ -190,8 +187,6 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
     private void Attempt(MonotonicNanos now)
     {
         var known = Known;
-        if (known?.Incarnation is { } process && IsMember(process.Uid))
-            HasLists = process.Features.HasFlag(Features.SuspectLists);
         if (known is { IsPlain: true })
         {
             OnIdentified(hasFeature: false);

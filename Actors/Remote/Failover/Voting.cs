@@ -115,9 +115,9 @@ internal sealed class Voting(AkkaUid self, IReadOnlyCollection<KnownMember> know
     {
         foreach (var (member, messages) in _unsent)
         {
-            if (messages.Count == 1 || !member.Watch.HasLists)
+            if (messages.Count == 1)
             {
-                messages.ForEach(member.Watch.Send);
+                member.Watch.Send(messages[0]);
                 continue;
             }
             foreach (var entries in messages.Chunk(FailoverMessage.MaximumEntries))
@@ -142,9 +142,8 @@ internal sealed class Voting(AkkaUid self, IReadOnlyCollection<KnownMember> know
         var isOld = !hasAnswered || now.Value - answer.At.Value >= OldAnswer;
         if (suspect.End is null)
         {
-            // A member of an earlier release doesn't tell changes. Neither does one that doesn't know the suspect.
-            var tellsChanges = voter.Watch.HasLists && !answer.HasSeenRemoval;
-            return isOld || !tellsChanges;
+            // A member that doesn't know the suspect doesn't tell changes.
+            return isOld || answer.HasSeenRemoval;
         }
 
         // After the decision, the answers say whether the suspect may be removed, and then whether singletons may start.

@@ -239,7 +239,7 @@ internal sealed class LivenessWatch(
     // Unreliable, so that neither flow control nor a lost datagram delays the next one.
     private static void Send(OutboundLink? link, LivenessMessage message)
     {
-        if (link?.Connection.Terms.Allows(Features.Liveness) == true)
+        if (link is { Connection.Terms.Epoch: not 0 })
             link.Send(new() { Lane = ChannelKinds.UnreliableLane, Head = _envelope, Body = message.ToBytes() });
     }
 

@@ -102,11 +102,7 @@ internal sealed class NodeLifecycle(
     private Task<Done> LeaveTcpAsync()
     {
         var core = local.Core;
-
-        // Releases before barriers would then not use TCP for 10 s. A seed node that returns sooner would start a second cluster.
-        var closes = (core.Outbound.Any(link => link.UsesTcp) || core.Inbound.Any(link => link.Path.IsTcp))
-            && !peers.Any(peer => peer.Snapshot is { Link.UsesTcp: true, Incarnation: { } process }
-                && !process.Features.HasFlag(Features.Barriers));
+        var closes = core.Outbound.Any(link => link.UsesTcp) || core.Inbound.Any(link => link.Path.IsTcp);
         return closes ? _shutDown ??= ShutDownAsync(hasTcp: true) : FlushAsync(link => link.UsesTcp);
     }
 
@@ -139,7 +135,7 @@ internal sealed class NodeLifecycle(
             // The answer comes behind the last dead letters, which a slow subscriber must get, too.
             var published = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             core.Services.Events.RunAlways(published.SetResult);
-            var left = local.Provider.RemoteSettings.ShutdownTimeout - events.Waited;
+            var left = Durations.ForTimer(local.Provider.RemoteSettings.ShutdownTimeout) - events.Waited;
             await Task.WhenAny(published.Task, Task.Delay(left > TimeSpan.Zero ? left : TimeSpan.Zero)).ConfigureAwait(false);
             TransportLog.Of(local.System).Warning(published.Task.IsCompleted
                 ? "The transport took too long to close its connections, or to publish its last events."
@@ -154,7 +150,8 @@ internal sealed class NodeLifecycle(
     private async Task<Done> FlushAsync(Func<OutboundLink, bool> includes)
     {
         var core = local.Core;
-        var (start, wait) = (core.Services.Clock.Now.Value, (long)local.Provider.RemoteSettings.FlushWait.TotalNanoseconds);
+        var start = core.Services.Clock.Now.Value;
+        var wait = MonotonicNanos.ToNanos(local.Provider.RemoteSettings.FlushWait);
         while (core.Services.Clock.Now.Value - start is var waited && waited < wait
             && peers.Where(peer => peer.IsSending(includes)).ToArray() is var sending
             && (sending is [_, ..] || akka.HasWaiting))

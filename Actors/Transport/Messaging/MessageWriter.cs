@@ -41,6 +41,9 @@ internal ref struct MessageWriter
     /// <inheritdoc cref="OutboundMessage.Revision"/>
     public long Revision { get; set; }
 
+    /// <summary>Whether the message is for the connection that exists now.</summary>
+    public readonly bool IsConnected => Epoch != 0 && Connection.Terms.Epoch == Epoch;
+
     /// <summary>Whether the message may use a feature.</summary>
     public readonly bool Allows(Features feature) =>
         Connection.Terms is var terms && terms.Epoch == Epoch && terms.Allows(feature);

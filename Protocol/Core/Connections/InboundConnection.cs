@@ -177,7 +177,7 @@ internal sealed class InboundConnection
     /// <returns>Its length.</returns>
     public int WriteWelcome(Span<byte> target) => new WelcomeMessage
     {
-        Version = Peer.Version,
+        Version = HandshakeFields.FirstVersion,
         OrdinaryLanes = (byte)Peer.OrdinaryLanes,
         MaximumAckDelayMicroseconds =
             (ushort)(MonotonicNanos.ToNanos(_settings.MaximumAckDelay) / MonotonicNanos.PerMicrosecond),
@@ -190,8 +190,13 @@ internal sealed class InboundConnection
         Uid = _uid,
         ResetToken = _resetToken,
         NodeName = _nodeName,
-        Fields = Peer.Version < HandshakeFields.FirstVersion ? default
-            : new() { Version = Peer.Version, Address = _names.Address, System = _names.System, Features = _features },
+        Fields = new()
+        {
+            Version = HandshakeFields.FirstVersion,
+            Address = _names.Address,
+            System = _names.System,
+            Features = _features,
+        },
     }.Write(target, Peer.ConnectionId);
 
     /// <summary>Processes a Data datagram. Any bytes are allowed.</summary>
@@ -260,7 +265,7 @@ internal sealed class InboundConnection
     public void ReportFlow(bool isStuck)
     {
         Owner?.Check();
-        if (isStuck == _isFlowStuck || !Peer.Features.HasFlag(Features.SecondPathRequest))
+        if (isStuck == _isFlowStuck)
             return;
         _isFlowStuck = isStuck;
         _acks.RequestNow();
@@ -283,7 +288,7 @@ internal sealed class InboundConnection
             target[..Math.Min(target.Length, Datagram.HelloMinimumSize)], null, Peer.ConnectionId, _nextNumber, Peer.Protection);
 
         // The dialer must know of an overflow before the ACK shows it the losses.
-        if (Budget is { } budget && Peer.Features.HasFlag(Features.SocketBudget))
+        if (Budget is { } budget)
             writer.TryBudget(budget);
         if (!_received.IsEmpty)
         {

@@ -20,7 +20,7 @@ internal sealed partial class OutboundConnection
     private long _calledAt;
     private ResetDoubt _resetDoubt;
 
-    // The address that the peer has named in its Welcome; empty with version 1.
+    // The address that the peer has named in its Welcome.
     private byte[] _peerAddress = [];
 
     /// <summary>
@@ -73,6 +73,9 @@ internal sealed partial class OutboundConnection
             return Verdict.UnexpectedType;
         if (_session is { } session)
             return OnVerified(retry, session, now);
+        if (OldRelease.HasSent(retry))
+            return OnRejected(RejectReason.VersionMismatch, retry.Uid, OldRelease.OfListener, now, isAuthentic: _tls is null);
+
         // The incarnation that sent the cookie may have created a connection. With a new ID, its delayed datagrams are ignored.
         if (_state == OutboundState.Proving && retry.Uid != _dialer.CookieUid)
             return Fire(OutboundInput.PeerReplaced, now) ? Verdict.Ok : Verdict.UnexpectedType;
@@ -131,6 +134,8 @@ internal sealed partial class OutboundConnection
 
         if (IsOtherProcess(welcome.Uid))
             return Verdict.UnexpectedType;
+        if (OldRelease.HasSent(welcome))
+            return OnRejected(RejectReason.VersionMismatch, welcome.Uid, OldRelease.OfListener, now);
         if (Refuses?.Invoke(welcome.Uid) == true)
             return OnRejected(RejectReason.Refused, welcome.Uid, BlockedHere, now, isByUs: true);
         if (!TryMove(OutboundInput.WelcomeReceived, out _))
@@ -148,8 +153,7 @@ internal sealed partial class OutboundConnection
             rttSample,
             welcome.Features | welcome.Fields.Features | (isCompressed ? Features.Compression : Features.None),
             IsSameMachine,
-            protection,
-            KnowsPatience: welcome.Version >= HandshakeFields.FirstVersion);
+            protection);
         _peerMaximumMessage = (int)Math.Min(welcome.MaximumMessageSize, int.MaxValue);
         Answerer = Answerer.Of(welcome.Uid, welcome.Fields);
         _peerAddress = welcome.Fields.Address.ToArray();
@@ -163,9 +167,6 @@ internal sealed partial class OutboundConnection
         // Applications restart a node that others have blocked. A listener with TLS says so only inside TLS.
         if (!isAuthentic && reject.Reason == RejectReason.Refused)
             return Verdict.UnexpectedType;
-
-        // That is how version 1 answers fields inside TLS. An attacker can cause them with a forged Retry.
-        isAuthentic &= _tls is null || !_dialer.SendsFields || reject.Reason != RejectReason.Unspecified;
         return verdict == Verdict.Ok
             ? OnRejected(reject.Reason, reject.Uid, Encoding.UTF8.GetString(reject.Text), now, isAuthentic: isAuthentic)
             : verdict;

@@ -14,8 +14,7 @@ internal readonly record struct SessionTerms(
     long RttSample,
     Features Features,
     bool IsSameMachine,
-    PacketProtection Protection,
-    bool KnowsPatience);
+    PacketProtection Protection);
 
 /// <summary>
 /// The sending side of one established connection: builds datagrams within the limits of congestion control, pacing and flow
@@ -435,10 +434,6 @@ internal sealed class SendSession
     private void AllowDelay(ref DatagramWriter writer, long patience)
     {
         writer.AckThreshold = PatienceRule.Threshold;
-
-        // A listener of version 1 waits for its own maximum delay.
-        if (!Terms.KnowsPatience)
-            return;
         writer.AckPatience = patience;
         _loss.OnPatience(patience);
     }

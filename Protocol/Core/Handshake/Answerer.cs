@@ -5,7 +5,7 @@ namespace ActorUdp.Protocol;
 
 /// <summary>Who has answered a dial, according to its Retry or Welcome. Only a Welcome inside TLS proves that.</summary>
 /// <param name="Uid">Its incarnation UID; 0: nobody has answered.</param>
-/// <param name="Address">Its address, "host:port". Empty with version 1, and before the end of a TLS handshake.</param>
+/// <param name="Address">Its address, "host:port". Empty before the end of a TLS handshake.</param>
 /// <param name="System">Its actor system. Also empty if it doesn't take Akka's messages.</param>
 internal sealed record Answerer(ulong Uid, string Address, string System)
 {

@@ -22,7 +22,6 @@ internal sealed class Dialer
     private readonly bool _usesTls;
     private readonly byte[] _cookie = new byte[byte.MaxValue];
     private int _cookieLength;
-    private bool _listenerHasFields;
     private ulong _attempt;
     private ulong _firstVerification;
     private long _nextHello = long.MaxValue;
@@ -72,9 +71,6 @@ internal sealed class Dialer
 
     /// <summary>Who must answer.</summary>
     public Addressee Addressee { get; set; }
-
-    /// <summary>Whether a complete Hello has <see cref="HandshakeFields"/> now. Listeners of version 1 drop such a Hello.</summary>
-    public bool SendsFields => _cookieLength > 0 && _listenerHasFields;
 
     /// <summary>Starts a dial with a new connection ID. One that replaces an active dial waits for the retry interval.</summary>
     public void Begin(long now)
@@ -172,7 +168,8 @@ internal sealed class Dialer
     {
         IsLastHelloAnswered = true;
         retry.Cookie.CopyTo(_cookie);
-        (CookieUid, _cookieLength, _listenerHasFields) = (retry.Uid, retry.Cookie.Length, retry.Fields.IsPresent);
+        CookieUid = retry.Uid;
+        _cookieLength = retry.Cookie.Length;
     }
 
     /// <summary>This process was suspended for some time, until now.</summary>
@@ -231,7 +228,7 @@ internal sealed class Dialer
         var isComplete = isInTls || !_usesTls;
         return new HelloMessage
         {
-            MinimumVersion = PacketHeader.Version,
+            MinimumVersion = HandshakeFields.FirstVersion,
             MaximumVersion = HandshakeFields.FirstVersion,
             IsSecure = !isComplete,
             OrdinaryLanes = (byte)_settings.OrdinaryLanes,
@@ -241,7 +238,9 @@ internal sealed class Dialer
             NodeName = isComplete ? _nodeName : default,
             AdvertisedAddress = isComplete ? _advertisedAddress : default,
             ApplicationVersion = isComplete ? _identity.ApplicationVersion : 0,
-            Fields = !isComplete || !SendsFields ? default : new()
+
+            // The series depends on the listener's UID, which comes with the cookie.
+            Fields = !isComplete || _cookieLength == 0 ? default : new()
             {
                 Version = HandshakeFields.FirstVersion,
                 Address = WireText.Truncate(Encoding.UTF8.GetBytes(Addressee.Address ?? ""), WireText.MaximumShortLength),

@@ -9,15 +9,13 @@ namespace ActorUdp.Protocol;
 /// <param name="NodeName">Its node name.</param>
 /// <param name="AdvertisedAddress">The address at which it can be dialed, "host:port"; empty if it can't be dialed.</param>
 /// <param name="OrdinaryLanes">The number of ordinary lanes that it uses.</param>
-/// <param name="Version">The protocol version of the connection.</param>
 internal sealed record HelloInfo(
     ulong Uid,
     ulong ConnectionId,
     string ClusterId,
     string NodeName,
     string AdvertisedAddress,
-    int OrdinaryLanes,
-    byte Version)
+    int OrdinaryLanes)
 {
     /// <summary>
     /// Whether the dialer wants to use TLS. Its Hello then contains no names: pass it to
@@ -36,9 +34,6 @@ internal sealed record HelloInfo(
 
     /// <summary>Whether the dialer uses a flow that this node has opened.</summary>
     public bool IsOverFlow { get; init; }
-
-    /// <summary>The dialer's <see cref="Features.Further"/> features.</summary>
-    public Features Features { get; init; }
 
     /// <summary>The lowest and the highest version that the dialer supports.</summary>
     internal (byte Lowest, byte Highest) Versions { get; init; }

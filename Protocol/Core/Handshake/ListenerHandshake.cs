@@ -9,9 +9,6 @@ namespace ActorUdp.Protocol;
 /// </summary>
 internal sealed class ListenerHandshake
 {
-    private const byte LowestVersion = PacketHeader.Version;
-    private const byte HighestVersion = HandshakeFields.FirstVersion;
-
     private readonly ProtocolSettings _settings;
     private readonly LocalIdentity _identity;
     private readonly byte[] _clusterId;
@@ -118,7 +115,7 @@ internal sealed class ListenerHandshake
             return null;
         if (header.ConnectionId != outer.ConnectionId || message.Uid != outer.Uid
             || (message.MinimumVersion, message.MaximumVersion) != outer.Versions
-            || (message.MaximumVersion >= HandshakeFields.FirstVersion && !message.Fields.IsPresent))
+            || !message.Fields.IsPresent)
         {
             // The reason is a temporary one: an attacker must not be able to make the dialer drop its messages.
             mismatch = (RejectReason.TlsMismatch, "the Hello before TLS was changed on its way");
@@ -164,12 +161,20 @@ internal sealed class ListenerHandshake
         Span<byte> cookie = stackalloc byte[Cookie.Size];
         Cookie.Create(cookie, keys.Current, source, header.ConnectionId, hello.Uid, now.Value);
 
-        // With TLS, names only travel inside it. A node without TLS has none to hide.
-        var fields = hello.MaximumVersion < HandshakeFields.FirstVersion ? default
-            : Tls == TlsPolicy.Required || (hello.IsSecure && Tls == TlsPolicy.Allowed) ? new HandshakeFields { Version = HighestVersion }
-            : new HandshakeFields { Version = HighestVersion, Address = _names.Address, System = _names.System };
-        return new RetryMessage { Uid = _identity.Uid, Cookie = cookie, Fields = fields }
+        return new RetryMessage { Uid = _identity.Uid, Cookie = cookie, Fields = FieldsOfRetry(hello) }
             .Write(reply, header.ConnectionId, header.PacketNumber);
+    }
+
+    private HandshakeFields FieldsOfRetry(scoped in HelloMessage hello)
+    {
+        // Such a dialer would drop a Retry with fields, and never get its Reject.
+        if (hello.MaximumVersion < HandshakeFields.FirstVersion)
+            return default;
+
+        // With TLS, names only travel inside it. A node without TLS has none to hide.
+        if (Tls == TlsPolicy.Required || (hello.IsSecure && Tls == TlsPolicy.Allowed))
+            return new() { Version = HandshakeFields.FirstVersion };
+        return new() { Version = HandshakeFields.FirstVersion, Address = _names.Address, System = _names.System };
     }
 
     private static HelloInfo ToInfo(ulong connectionId, in HelloMessage message) => new(
@@ -178,13 +183,11 @@ internal sealed class ListenerHandshake
         Encoding.UTF8.GetString(message.ClusterId),
         Encoding.UTF8.GetString(message.NodeName),
         Encoding.UTF8.GetString(message.AdvertisedAddress),
-        message.OrdinaryLanes,
-        Math.Max(message.MinimumVersion, message.Fields.IsPresent ? HighestVersion : LowestVersion))
+        message.OrdinaryLanes)
     {
         WantedAddress = Encoding.UTF8.GetString(message.Fields.Address),
         Series = message.Fields.Series,
         IsOverFlow = message.Fields.IsOverFlow,
-        Features = message.Fields.Features,
         WantsTls = message.IsSecure,
         Versions = (message.MinimumVersion, message.MaximumVersion),
     };
@@ -198,12 +201,15 @@ internal sealed class ListenerHandshake
 
     private (RejectReason Reason, string Text)? FindMismatch(in HelloMessage message)
     {
-        if (message.MinimumVersion > HighestVersion || message.MaximumVersion < LowestVersion)
+        if (message.MinimumVersion > HandshakeFields.FirstVersion)
         {
             return (RejectReason.VersionMismatch,
-                $"protocol versions {LowestVersion} to {HighestVersion} are supported, "
+                $"protocol version {HandshakeFields.FirstVersion} is supported, "
                     + $"not {message.MinimumVersion} to {message.MaximumVersion}");
         }
+        if (OldRelease.HasSent(message))
+            return (RejectReason.VersionMismatch, OldRelease.OfDialer);
+
         // With TLS, the cluster ID and the application version are in the Hello inside it.
         if (!message.IsSecure && !message.ClusterId.SequenceEqual(_clusterId))
         {

@@ -1,7 +1,7 @@
 namespace ActorUdp;
 
 /// <summary>Whether a listener accepts dialers with and without TLS.</summary>
-public enum TlsPolicy : byte
+internal enum TlsPolicy : byte
 {
     /// <summary>Dialers must not use TLS, because this node has no certificate.</summary>
     Refused,

@@ -1,8 +1,8 @@
 namespace ActorUdp.Protocol.Wire;
 
 /// <summary>
-/// What a node understands beyond version 1 of the wire. A Welcome has a byte for the lowest eight bits, and
-/// <see cref="HandshakeField.Features"/> has the others (docs/internals/wire.md). A feature is only used on connections that have it.
+/// What a node understands. A Welcome has a byte for the lowest eight bits, and <see cref="HandshakeField.Features"/> has the others
+/// (docs/internals/wire.md). Only bits that depend on settings are tested here. Nodes of 0.9.0 test all, so all are announced.
 /// </summary>
 [Flags]
 internal enum Features

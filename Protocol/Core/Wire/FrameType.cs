@@ -24,7 +24,7 @@ internal enum FrameType : byte
     /// <summary>The dialer returns the token of a PATH_CHALLENGE.</summary>
     PathResponse = 0x06,
 
-    /// <summary>The dialer's share of the listener's socket. Only for dialers with <see cref="Features.SocketBudget"/>.</summary>
+    /// <summary>The dialer's share of the listener's socket.</summary>
     Budget = 0x07,
 
     /// <summary>Bytes of a lane.</summary>

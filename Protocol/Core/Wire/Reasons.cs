@@ -6,7 +6,7 @@ public enum RejectReason : byte
     /// <summary>No reason, or an unknown code.</summary>
     Unspecified = 0,
 
-    /// <summary>There is no common protocol version.</summary>
+    /// <summary>There is no common protocol version, or the other node has a release before 0.9.0.</summary>
     VersionMismatch = 1,
 
     /// <summary>The dialer belongs to another cluster.</summary>

@@ -194,14 +194,6 @@ public sealed class TransfersSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_earlier_release_that_refuses_the_list_is_named_as_the_reason()
-    {
-        _receiver.Udp.ReceiveStreams(new EarlierStore(), "consensus.snapshots");
-
-        Assert.Equal(SnapshotStatus.ReceiverTooOld, (await Send(1, Files(256, 0))).Status);
-    }
-
-    [Fact]
     public async Task Engines_that_block_delay_no_other_transfer()
     {
         var count = Math.Min(60, Math.Max(16, Environment.ProcessorCount) + 4);
@@ -385,12 +377,5 @@ public sealed class TransfersSpec : IAsyncLifetime
         var received = Assert.Single(_receiver.Engine.Snapshots).Files;
         Assert.Equal(files.Select(file => Path.GetRelativePath(_source.Path, file.FullName).Replace('\\', '/')), received.Select(file => file.Name));
         Assert.True(files.Zip(received).All(pair => File.ReadAllBytes(pair.First.FullName).AsSpan().SequenceEqual(pair.Second.Content)));
-    }
-
-    /// <summary>Answers a list as releases up to 0.7.0 do.</summary>
-    private sealed class EarlierStore : StreamStore
-    {
-        public override ValueTask<StreamTarget> OpenAsync(StreamOffer offer, CancellationToken cancellationToken) =>
-            throw new StreamRefusedException(StreamRefusal.ProtocolViolation, "the metadata of the snapshot is not valid");
     }
 }

@@ -48,22 +48,9 @@ public class InboundConnectionSpec
     }
 
     [Fact]
-    public void A_dialer_of_an_earlier_release_gets_no_such_report()
+    public void A_dialer_gets_its_budget_before_the_acknowledgement()
     {
-        var peer = new HelloInfo(11, 7, "c", "dialer", "", 4, 2);
-        var inbound = new InboundConnection(ProtocolSettings.Default, new(22, "c", "n", ""), peer, 8, default, _wired.Now);
-
-        inbound.ReportFlow(isStuck: true);
-
-        Assert.Equal(0, inbound.PollTransmit(_buffer, _wired.Now));
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Only_a_dialer_that_knows_budgets_gets_one_before_the_acknowledgement(bool knowsBudgets)
-    {
-        var peer = new HelloInfo(11, 7, "c", "dialer", "", 4, 2) { Features = knowsBudgets ? Features.Always : Features.None };
+        var peer = new HelloInfo(11, 7, "c", "dialer", "", 4);
         var inbound = new InboundConnection(ProtocolSettings.Default, new(22, "c", "n", ""), peer, 8, default, _wired.Now)
         {
             Budget = new Budget(14_000, Overflows: 1),
@@ -76,7 +63,7 @@ public class InboundConnectionSpec
 
         var frames = new FrameReader(_buffer.AsSpan()[PacketHeader.Size..(length - Datagram.TrailerSize)]);
         Assert.True(frames.TryNext(out var first, out _));
-        Assert.Equal(knowsBudgets ? FrameType.Budget : FrameType.Ack, first.Type);
+        Assert.Equal(FrameType.Budget, first.Type);
     }
 
     [Fact]
@@ -241,7 +228,7 @@ public class InboundConnectionSpec
     [Fact]
     public void Acknowledgements_go_to_a_new_path_when_it_has_returned_the_token()
     {
-        var peer = new HelloInfo(11, 7, "c", "dialer", "", 4, 1);
+        var peer = new HelloInfo(11, 7, "c", "dialer", "", 4);
         var inbound = new InboundConnection(ProtocolSettings.Default, new(22, "c", "n", ""), peer, 8, default, _wired.Now, "old", () => 99);
         Ping("old", 1);
         Assert.Equal("old", Answer());

@@ -165,7 +165,8 @@ public class OutboundConnectionSpec
         void Retry(ulong uid)
         {
             var retry = new byte[100];
-            var length = new RetryMessage { Uid = uid, Cookie = new byte[8] }.Write(retry, wired.Outbound.LocalConnectionId, 0);
+            var length = new RetryMessage { Uid = uid, Cookie = new byte[8], Fields = new() { Version = 2 } }
+                .Write(retry, wired.Outbound.LocalConnectionId, 0);
             Assert.Equal(Verdict.Ok, wired.Outbound.OnDatagram(new(retry.AsSpan(0, length), wired.Now)));
         }
     }

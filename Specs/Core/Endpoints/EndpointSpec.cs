@@ -117,7 +117,7 @@ public class EndpointSpec
     [Fact]
     public void One_host_can_not_fill_the_queue_of_dialers()
     {
-        var dialer = new HelloInfo(1, 1, "", "", "", 4, 1);
+        var dialer = new HelloInfo(1, 1, "", "", "", 4);
         Assert.Equal(256, Enumerable.Range(0, 1_000).Count(_ => _endpoint.TryAdd(dialer, 1, "path")));
         Assert.True(_endpoint.TryAdd(dialer, 2, "path"));
         Poll();

@@ -174,6 +174,7 @@ public class IllegalInputSpec
     {
         var target = new byte[1_300];
         var id = wired.Outbound.LocalConnectionId;
+        var fields = new HandshakeFields { Version = 2, Features = Features.Always };
         var length = type switch
         {
             PacketType.Hello => new HelloMessage
@@ -183,16 +184,17 @@ public class IllegalInputSpec
                 OrdinaryLanes = 4,
                 Uid = 5,
             }.Write(target, id, 0),
-            PacketType.Retry => new RetryMessage { Uid = 5, Cookie = new byte[24] }.Write(target, id, 0),
+            PacketType.Retry => new RetryMessage { Uid = 5, Cookie = new byte[24], Fields = fields }.Write(target, id, 0),
             PacketType.Welcome => new WelcomeMessage
             {
-                Version = 1,
+                Version = 2,
                 OrdinaryLanes = 4,
                 DatagramSize = 1_200,
                 MaximumMessageSize = 1_000,
                 InitialWindow = 1_000,
                 ConnectionId = 77,
                 Uid = 5,
+                Fields = fields,
             }.Write(target, id),
             PacketType.Reject => new RejectMessage { Reason = RejectReason.Refused, Uid = 5 }.Write(target, id),
             PacketType.Reset => new ResetMessage(default).Write(target, id, 1_200),

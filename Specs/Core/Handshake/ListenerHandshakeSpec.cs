@@ -112,7 +112,7 @@ public class ListenerHandshakeSpec
         Assert.Equal(PacketType.Reject, header.Type);
         RejectMessage.Read(body, out var reject);
         Assert.Equal(RejectReason.VersionMismatch, reject.Reason);
-        Assert.Equal("protocol versions 1 to 2 are supported, not 3 to 4", System.Text.Encoding.UTF8.GetString(reject.Text));
+        Assert.Equal("protocol version 2 is supported, not 3 to 4", System.Text.Encoding.UTF8.GetString(reject.Text));
     }
 
     [Fact]

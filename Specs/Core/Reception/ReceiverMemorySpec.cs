@@ -62,7 +62,7 @@ public class ReceiverMemorySpec
     }
 
     private InboundConnection Accept(int lanes) => new(
-        _settings, new LocalIdentity(22, "c", "listener", ""), new HelloInfo(11, 2_001, "c", "dialer", "", lanes, 1), Id, new ResetToken(1, 2), _now);
+        _settings, new LocalIdentity(22, "c", "listener", ""), new HelloInfo(11, 2_001, "c", "dialer", "", lanes), Id, new ResetToken(1, 2), _now);
 
     private int InitialWindowOf(InboundConnection inbound)
     {

@@ -173,7 +173,7 @@ public class InboundHandshakesSpec
     /// <summary>Returns the handshake ID in the answer.</summary>
     private ulong Begin(ulong dialer, ulong host)
     {
-        _handshakes.OnHello(new HelloInfo(dialer, dialer, "", "", "", 4, 1) { WantsTls = true }, host, $"path {host}", _now);
+        _handshakes.OnHello(new HelloInfo(dialer, dialer, "", "", "", 4) { WantsTls = true }, host, $"path {host}", _now);
         var length = _handshakes.PollTransmit(_buffer, _now, out var path);
         Assert.Equal($"path {host}", path);
         Datagram.Open(_buffer.AsSpan(0, length), out _, out var body);

@@ -180,7 +180,8 @@ public class SealedConnectionSpec
     {
         PacketHeader.Read(hello, out var header);
         var retry = new byte[Datagram.HelloMinimumSize];
-        return retry[..new RetryMessage { Uid = uid, Cookie = cookie ?? new byte[Cookie.Size] }.Write(retry, header.ConnectionId, header.PacketNumber)];
+        var message = new RetryMessage { Uid = uid, Cookie = cookie ?? new byte[Cookie.Size], Fields = new() { Version = 2 } };
+        return retry[..message.Write(retry, header.ConnectionId, header.PacketNumber)];
     }
 
     private static List<(byte[] Datagram, Verdict Verdict)> Forged(byte[] genuine, ulong id)

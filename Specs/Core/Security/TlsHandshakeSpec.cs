@@ -11,7 +11,7 @@ public class TlsHandshakeSpec
     [Theory]
     [InlineData(true, TlsPolicy.Refused, "this node doesn't use TLS")]
     [InlineData(false, TlsPolicy.Required, "this node requires TLS")]
-    public void Nodes_with_and_without_TLS_refuse_each_other_and_keep_their_messages(bool usesTls, TlsPolicy accepts, string text)
+    internal void Nodes_with_and_without_TLS_refuse_each_other_and_keep_their_messages(bool usesTls, TlsPolicy accepts, string text)
     {
         var wired = new Wired(usesTls: usesTls, accepts: accepts);
         wired.Outbound.Open(wired.Now);
@@ -28,7 +28,7 @@ public class TlsHandshakeSpec
     [InlineData(false, TlsPolicy.Allowed)]
     [InlineData(true, TlsPolicy.Allowed)]
     [InlineData(true, TlsPolicy.Required)]
-    public void All_other_nodes_connect(bool usesTls, TlsPolicy accepts)
+    internal void All_other_nodes_connect(bool usesTls, TlsPolicy accepts)
     {
         var wired = new Wired(usesTls: usesTls, accepts: accepts).Connected();
         wired.Send(Lane, 10);

@@ -8,12 +8,10 @@ public sealed class AskSpec : NodesSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Nodes_that_do_not_know_short_names_get_whole_paths(bool isOld)
+    [Fact]
+    public void Only_the_first_caller_has_its_whole_path()
     {
-        using var peer = new ManualListener("127.0.0.1") { HasNoFeatures = isOld };
+        using var peer = new ManualListener("127.0.0.1");
         var node = Start("node", Remoting.Udp);
         var actor = node.Provider.ResolveActorRef($"akka.tcp://other@{peer.Address}/user/inbox");
         var path = Encoding.UTF8.GetBytes($"{node.Address}/temp/");
@@ -25,7 +23,7 @@ public sealed class AskSpec : NodesSpec
             contained.Add(peer.LastMessage.AsSpan().IndexOf(path) >= 0);
         }
 
-        Assert.Equal([true, isOld, isOld], contained);
+        Assert.Equal([true, false, false], contained);
     }
 
     [Theory]

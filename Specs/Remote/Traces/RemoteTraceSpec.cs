@@ -109,7 +109,7 @@ public sealed class RemoteTraceSpec(TracedNodes nodes) : NodesSpec
         Assert.Equal("", await probe.ExpectMsgAsync<string>(TracedNodes.Timeout));
         if (remoting == Remoting.Udp)
         {
-            // Like nodes of 0.1.0 and 0.2.0, it doesn't announce the feature.
+            // A node without traces doesn't announce the feature.
             var connection = NodeWiring.Of(nodes.A.System)!.Peers.Of(other.Address).Link().Connection;
             Assert.False(connection.Terms.Allows(Protocol.Wire.Features.ActorTraces));
         }

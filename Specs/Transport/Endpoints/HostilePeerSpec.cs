@@ -128,7 +128,8 @@ public sealed class HostilePeerSpec
         remote.TrySend("after");
         var hello = peer.CaptureHello(out var source);
         var retry = new byte[Datagram.HelloMinimumSize];
-        var length = new RetryMessage { Uid = 1, Cookie = new byte[8] }.Write(retry, hello.ConnectionId, hello.PacketNumber);
+        var length = new RetryMessage { Uid = 1, Cookie = new byte[8], Fields = new() { Version = 2 } }
+            .Write(retry, hello.ConnectionId, hello.PacketNumber);
         other.Socket.SendTo(retry.AsSpan(0, length), SocketFlags.None, source);
         other.Socket.SendTo(retry.AsSpan(0, length), node.EndPoint);
 

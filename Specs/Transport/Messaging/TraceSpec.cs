@@ -116,25 +116,6 @@ public sealed class TraceSpec : IDisposable
     }
 
     [Fact]
-    public async Task Peers_that_do_not_know_traces_get_none()
-    {
-        Listen();
-        using var activity = new Activity("request").Start();
-        await using var node = Node.Start("node", Node.ShortShutdown);
-        foreach (var isOld in new[] { true, false })
-        {
-            using var peer = new ManualListener("127.0.0.1") { HasNoFeatures = isOld };
-            var connected = node.Udp.ConnectAsync(PeerAddress.Parse(peer.Address));
-            peer.Run(() => connected.IsCompleted);
-
-            node.Udp.Open(PeerAddress.Parse(peer.Address), ChannelKind.Ordinary, "inbox").TrySend("hello");
-            peer.Run(() => peer.Messages == 1);
-
-            Assert.Equal(isOld, peer.LastMessage[0] != TraceContext.Mark);
-        }
-    }
-
-    [Fact]
     public async Task The_largest_message_is_accepted_while_somebody_traces()
     {
         Listen();

@@ -138,14 +138,7 @@ internal sealed class LeavingNode(
         .Order(Member.AgeOrdering)
         .TakeWhile(member => member.Status == MemberStatus.Leaving || !neighbours.Stays(member));
 
-    private async Task AnnounceAsync(Address member)
-    {
-        var answer = await neighbours.Ask(member, LeaveQuestions.Exits).ConfigureAwait(false);
-
-        // Akka has answered for a release before 0.9.0. Its proxies can only hold for the whole leave.
-        if (answer is ActorIdentity { MessageId: LeaveQuestions.Exits, Subject: not null })
-            await HoldAsync(member).ConfigureAwait(false);
-    }
+    private Task AnnounceAsync(Address member) => neighbours.Ask(member, LeaveQuestions.Exits);
 
     private Task HoldAsync(Address member)
     {

@@ -155,11 +155,6 @@ internal sealed class ProxyFilter(
     {
         if (_leaving.ContainsKey(host.Address))
             return true;
-
-        // After Cluster.Leave, a release before 0.9.0 counts on it without asking.
-        var features = peers.Find(host.Address)?.Snapshot.Incarnation?.Features ?? Features.None;
-        if (features.HasFlag(Features.HandOff) && !features.HasFlag(Features.LateHold))
-            return true;
         return leave.WaitsLong && !Filters.All<NodeFilter>().Any(node => node.AsksLate(host));
     }
 

@@ -49,13 +49,10 @@ internal sealed class MessageReceiver(
     /// <summary>All messages of a connection that has ended are delivered.</summary>
     public void OnDelivered(InboundPeer peer) => _latest.TryRemove(new(DialerOf(peer.Link), peer));
 
-    /// <summary>
-    /// The connections that replace each other. Dialers of version 1 don't name them, so their host stands for the series. The UID
-    /// isn't enough, because others may claim it.
-    /// </summary>
+    /// <summary>The connections that replace each other. The UID isn't enough, because others may claim it.</summary>
     private static (ulong Series, PeerAddress Peer, ulong Uid) DialerOf(InboundLink link)
     {
         var dialer = link.Connection.Peer;
-        return (dialer.Series != 0 ? dialer.Series : link.Machine, link.Peer, dialer.Uid);
+        return (dialer.Series, link.Peer, dialer.Uid);
     }
 }

@@ -56,7 +56,8 @@ internal static class WireRecordWriter
         var revision = numbers.Revision;
         Span<byte> head = stackalloc byte[1 + (3 * OutboundReference.MaximumKnownLength)];
         head[0] = (byte)WireRecordKind.Message;
-        var (length, allowsSiblings) = (1, terms.Allows(Features.Siblings));
+        var length = 1;
+        var allowsSiblings = terms.Epoch != 0;
         if (OutboundReference.TryWriteKnown(recipient, numbers.Headings, allowsSiblings, head[length..]) is not (> 0 and var first))
             return null;
         length += first;
@@ -74,7 +75,7 @@ internal static class WireRecordWriter
     {
         // The receiver delivers the messages of an earlier connection first anyway.
         var (isFirst, isQueued) = (lane == barrier.Lane, barrier.IsQueued);
-        if (!terms.Allows(Features.Barriers) || !barrier.IsValidOn(terms.Epoch))
+        if (terms.Epoch == 0 || !barrier.IsValidOn(terms.Epoch))
         {
             if (link.Connection.Terms.Epoch != terms.Epoch)
                 return SendResult.StaleEpoch;
@@ -115,7 +116,7 @@ internal static class WireRecordWriter
 
         // The message is more important than its trace.
         var trace = record is { Sender: TracedSender traced, Kind: WireRecordKind.Message }
-            && terms.Allows(traced.Trace.IsSampled ? Features.ActorTraces : Features.UnsampledTraces)
+            && terms.Allows(Features.ActorTraces)
             && maximum + TraceFormat.RoomFor(traced.Trace) <= IRemoting.MaximumHeader ? traced.Trace : null;
         maximum += trace is null ? 0 : TraceFormat.RoomFor(trace);
         var rented = maximum > StackLimit ? ArrayPool<byte>.Shared.Rent(maximum) : null;
@@ -130,7 +131,9 @@ internal static class WireRecordWriter
 
     private static SendResult Write(in OutboundWireRecord record, ref MessageWriter message, ConnectionTerms terms)
     {
-        var (payload, numbers, allowsSiblings) = (record.Payload, message.Numbers!, terms.Allows(Features.Siblings));
+        var payload = record.Payload;
+        var numbers = message.Numbers!;
+        var allowsSiblings = terms.Epoch != 0;
         if (record.Compressed is { } compressed
             && message.TryCompress((byte)WireRecordKind.Compressed, payload.Length, IRemoting.MaximumHeader))
         {

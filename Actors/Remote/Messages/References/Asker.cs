@@ -1,8 +1,8 @@
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// What is known about the process that waits for the answer to an <c>Ask</c>. Nodes with DotNetty, or with ActorUdp before 0.5.0,
-/// number their callers from 1 in each process. So a later process at that address would take the answer for one of its own.
+/// What is known about the process that waits for the answer to an <c>Ask</c>. Nodes with DotNetty number their callers from 1
+/// in each process. So a later process at that address would take the answer for one of its own.
 /// </summary>
 /// <param name="Uid">The process, if it has sent the question itself over this transport; otherwise 0.</param>
 /// <param name="StartedBy">A time at which it had started, in nanoseconds on the transport's clock.</param>

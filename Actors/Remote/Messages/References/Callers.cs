@@ -15,20 +15,13 @@ internal sealed class Callers(LocalNode local)
     // Precedes that mark in the callers of Ask, which never read the sender of an answer. Those of GracefulStop do.
     private const char AskMark = '.';
 
-    // Only earlier versions append it. Such a name shares its lane with the 4,096 that differ only in their first two digits.
-    private const char SharedMark = '-';
-    private const int SharedDigits = 2;
-
     private const string Digits = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789+~";
     private const int DigitBits = 6;
 
     private long _count = RandomStart(local.System);
 
-    /// <summary>The part of a caller's name that selects its lane.</summary>
-    public static ReadOnlySpan<char> LaneKeyOf(ReadOnlySpan<char> name) => name is [_, _, .., SharedMark] ? name[SharedDigits..] : name;
-
     /// <summary>Whether no other process has a caller with this name.</summary>
-    public static bool IsUnique(string name) => name is [.., UniqueMark] or [.., UniqueMark, SharedMark];
+    public static bool IsUnique(string name) => name is [.., UniqueMark];
 
     /// <summary>Whether a caller with this name needs no sender in its answer.</summary>
     public static bool IgnoresSender(string name) => name is [.., AskMark, UniqueMark];

@@ -36,7 +36,7 @@ internal sealed class LaneChoice(LocalNode local, IShards shards, Func<string, b
         };
     }
 
-    public int LaneOfCaller(string name) => HomeFor(HashOf(Callers.LaneKeyOf(name), _temporaryHash));
+    public int LaneOfCaller(string name) => HomeFor(HashOf(name, _temporaryHash));
 
     /// <summary>The caller or the region with a path; the default value for other actors.</summary>
     public Sequence SequenceOf(string path)

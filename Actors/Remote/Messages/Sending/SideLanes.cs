@@ -62,7 +62,7 @@ internal sealed class SideLanes(LocalNode local, RemotePeer peer, PeerQueues nex
             var isLarge = record.Payload.Length >= LargeMessage;
             if (!_moved.TryGetValue(sequence, out var side))
             {
-                if (!isLarge || Count == 0 || !peer.Snapshot.Terms.Allows(Features.Barriers))
+                if (!isLarge || Count == 0 || peer.Snapshot.Terms.Epoch == 0)
                     return next.Queue(peer, record, home);
                 side = MoveAside(sequence, home);
             }

@@ -29,7 +29,6 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
         Path = (ArrivalPath)connection.ValidatedPath!;
         AcceptedAt = services.Clock.Now.Value;
         Host = HostCounts.HostOf(Path.Source);
-        Machine = MachineOf(Path) ?? Host;
         Introducer = new Introducer(Host, Peer, links.Introductions, services.Settings);
         IsWebSocket = Path.Socket is StreamSocket { IsWebSocket: true };
 
@@ -87,12 +86,6 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
 
     /// <summary>The dialer's host, as in <see cref="HostCounts"/>.</summary>
     public ulong Host { get; }
-
-    /// <summary>
-    /// Like <see cref="Host"/>, but the same over UDP and over Akka's TCP if the dialer's address is an IP address. Answers over
-    /// TCP go to that address.
-    /// </summary>
-    public ulong Machine { get; }
 
     /// <summary>Limits what this node sends to peers that messages of this connection name.</summary>
     public Introducer Introducer { get; }
@@ -184,9 +177,4 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
         _links.Remove(this);
         Actor?.Tell(EndLink.Instance, ActorRefs.NoSender);
     }
-
-    private static ulong? MachineOf(ArrivalPath path) =>
-        path.Source is ActorAddress node && IPAddress.TryParse(node.Actor.Path.Address.Host, out var ip)
-            ? HostCounts.HostOf(new IPEndPoint(ip, 0).Serialize())
-            : null;
 }

@@ -47,7 +47,7 @@ internal sealed class OwnIdentity(NodeServices services, ListenerSocket listener
     /// A name for the process of a dialer, under which a link reaches it over its own flow. Others can learn a UID, but not the
     /// series, so they can't get the same name.
     /// </summary>
-    /// <returns>Null if the dialer only has version 1, advertises no address, or needs no such name.</returns>
+    /// <returns>Null if the dialer names no series, advertises no address, or needs no such name.</returns>
     public PeerAddress? AliasOf(HelloInfo dialer)
     {
         if (dialer is not { Series: not 0, AdvertisedAddress.Length: > 0 })

@@ -122,8 +122,8 @@ internal sealed class HandshakeAttacker : ISendingEnd
     {
         var hello = new HelloMessage
         {
-            MinimumVersion = PacketHeader.Version,
-            MaximumVersion = PacketHeader.Version,
+            MinimumVersion = HandshakeFields.FirstVersion,
+            MaximumVersion = HandshakeFields.FirstVersion,
             IsSecure = true,
             OrdinaryLanes = 1,
             Uid = _uid,

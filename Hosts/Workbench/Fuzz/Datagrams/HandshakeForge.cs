@@ -61,13 +61,14 @@ internal static class HandshakeForge
         Bytes = random.Bytes(random.Next(1_000)),
     }.Write(to, id));
 
-    /// <summary>Half of them are those of version 1.</summary>
-    public static HandshakeFields Fields(Random random) => random.OneIn(2) ? default : new()
+    /// <summary>Some are those of releases that get no connection.</summary>
+    public static HandshakeFields Fields(Random random) => random.OneIn(8) ? default : new()
     {
         Version = (byte)random.Between(HandshakeFields.FirstVersion, 4),
         Address = random.OneIn(4) ? random.Text() : [],
         Series = random.OneIn(2) ? random.Edge() : 0,
         IsOverFlow = random.OneIn(4),
+        Features = random.OneIn(8) ? Features.None : (Features)random.Next(),
     };
 
     private static byte[] Write(Func<byte[], int> write)

@@ -59,7 +59,7 @@ internal sealed class InboundSession : Session
         : base(trail)
     {
         _channels = ChannelsOf(option);
-        var dialer = new HelloInfo(11, DialerId, "c", "dialer", "", _channels - LaneIds.FirstOrdinary, 1);
+        var dialer = new HelloInfo(11, DialerId, "c", "dialer", "", _channels - LaneIds.FirstOrdinary);
         _connection = new InboundConnection(_settings, _identity, dialer, LocalId, _token, Now, _paths[0], () => ++_lastToken);
     }
 

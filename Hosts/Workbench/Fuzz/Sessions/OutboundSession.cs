@@ -39,12 +39,14 @@ internal sealed class OutboundSession : Session
             return;
         // The answer of a listener that accepts the dialer.
         _connection.PollTransmit(_buffer, Now);
-        var length = new RetryMessage { Uid = 7, Cookie = _content.AsSpan(0, Cookie.Size) }.Write(_buffer, _connection.LocalConnectionId, 0);
+        var fields = new HandshakeFields { Version = HandshakeFields.FirstVersion, Features = Features.Always };
+        var length = new RetryMessage { Uid = 7, Cookie = _content.AsSpan(0, Cookie.Size), Fields = fields }
+            .Write(_buffer, _connection.LocalConnectionId, 0);
         _connection.OnDatagram(new(_buffer.AsSpan(0, length), Now));
         _connection.PollTransmit(_buffer, Now);
         length = new WelcomeMessage
         {
-            Version = 1,
+            Version = fields.Version,
             OrdinaryLanes = (byte)Settings.OrdinaryLanes,
             MaximumAckDelayMicroseconds = 1_000,
             DatagramSize = (ushort)Settings.DatagramSize,
@@ -54,6 +56,7 @@ internal sealed class OutboundSession : Session
             Uid = ListenerUid,
             ResetToken = _token,
             NodeName = "listener"u8,
+            Fields = fields,
         }.Write(_buffer, _connection.LocalConnectionId);
         _connection.OnDatagram(new(_buffer.AsSpan(0, length), Now));
         Must.Hold(_connection.State == OutboundState.Established, "a connection is established by Retry and Welcome");

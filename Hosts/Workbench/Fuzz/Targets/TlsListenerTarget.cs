@@ -38,7 +38,7 @@ internal sealed class TlsListenerTarget
         {
             var dialer = input[1] % Dialers;
             if (input[0] % 4 == 0)
-                handshakes.OnHello(new HelloInfo(11, (ulong)dialer + 1, "", "", "", 4, 1) { WantsTls = true }, (ulong)(dialer / 2), dialer, now);
+                handshakes.OnHello(new HelloInfo(11, (ulong)dialer + 1, "", "", "", 4) { WantsTls = true }, (ulong)(dialer / 2), dialer, now);
             else if (input[0] % 4 == 1)
                 now = now.Plus(input[2] * 20 * MonotonicNanos.PerMillisecond);
             else

@@ -121,7 +121,7 @@ internal abstract record FailoverMessage(AkkaUid From, ulong Secret)
         AkkaUid From, ulong Secret, AkkaUid Suspect, int Ballot, Vote Vote, bool HasSeenRemoval, long DoubtMilliseconds)
         : FailoverMessage(From, Secret);
 
-    /// <summary>Questions and answers about several suspects, for a member that has <c>Features.SuspectLists</c>.</summary>
+    /// <summary>Questions and answers about several suspects.</summary>
     public sealed record SuspectList(AkkaUid From, IReadOnlyList<FailoverMessage> Entries) : FailoverMessage(From, Secret: 0);
 
     /// <summary>Only makes the receiver hear the sender.</summary>
