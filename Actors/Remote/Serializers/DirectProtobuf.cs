@@ -34,19 +34,17 @@ internal sealed class DirectProtobuf(ActorSystem system)
         }
     }
 
-    /// <summary>Writes a message, if Akka's serializer would, and if it fits.</summary>
+    /// <summary>Writes a message, if the serializer that Akka has chosen for it would, and if it fits.</summary>
     /// <returns>Its encoded type; null if it isn't written.</returns>
-    public EnvelopePart? TryWrite(IBufferMessage message, Span<byte> target, out int length)
+    public EnvelopePart? TryWrite(IBufferMessage message, Serializer? serializer, Span<byte> target, out int length)
     {
         length = 0;
+        if (serializer?.GetType() != typeof(ProtobufSerializer))
+            return null;
         var type = message.GetType();
         KnownType? known = null;
         try
         {
-            // Applications can bind another serializer at any time.
-            var serializer = _serialization.FindSerializerForType(type);
-            if (serializer.GetType() != typeof(ProtobufSerializer))
-                return null;
             if (!_types.TryGetValue(type.TypeHandle.Value, out known))
                 _types[type.TypeHandle.Value] = known = new(TypePart.Of(serializer.Identifier, Serialization.ManifestFor(serializer, message)));
             if (!known.Attempts.MayTry() || (length = message.CalculateSize()) > target.Length)

@@ -35,6 +35,8 @@ internal static class SerializerKinds
         // Most messages need no lookup.
         if (serializer is AkkaJsonSerializer || serializer.GetType() == typeof(ByteArraySerializer))
             return SerializerKind.SelfContained;
+        if (serializer.GetType() == typeof(ProtobufSerializer))
+            return SerializerKind.SelfContained;
         return _kinds.GetOrAdd(serializer.GetType(), Examine);
     }
 

@@ -15,15 +15,16 @@ public sealed class DirectProtobufSpec
         await using var node = RemoteNode.Start("a");
         var (remoting, value, failing) = (NodeWiring.Of(node.System)!, new Int64Value { Value = 1 }, new Written(fails: true));
         var direct = remoting.Encoder.Protobuf;
-        var type = new InboundPart([.. direct.TryWrite(value, new byte[10], out _)!.Bytes]);
+        var akkas = node.System.Serialization.FindSerializerFor(value);
+        var type = new InboundPart([.. direct.TryWrite(value, akkas, new byte[10], out _)!.Bytes]);
         type.Deserialize(node.System, direct, value.ToByteArray());
 
         Assert.False(type.TryRead([0xFF], out _));
         Assert.True(type.TryRead(value.ToByteArray(), out _));
-        Assert.Null(direct.TryWrite(failing, [], out _));
-        Assert.NotNull(direct.TryWrite(new Written(fails: false), [], out _));
+        Assert.Null(direct.TryWrite(failing, akkas, [], out _));
+        Assert.NotNull(direct.TryWrite(new Written(fails: false), akkas, [], out _));
         for (var i = 0; i < 10_000; i++)
-            direct.TryWrite(failing, [], out _);
+            direct.TryWrite(failing, akkas, [], out _);
         Assert.InRange(failing.Attempts, 3, 20);
     }
 

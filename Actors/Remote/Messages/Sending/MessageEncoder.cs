@@ -138,10 +138,11 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
 
     /// <summary>Writes a small Protobuf message straight into a lane. Returns false if it needs a record.</summary>
     [SkipLocalsInit]
-    public bool TrySendProtobuf(IBufferMessage message, IActorRef? sender, UdpActorRef recipient, DirectLane lane, out int size)
+    public bool TrySendProtobuf(
+        IBufferMessage message, Serializer? serializer, IActorRef? sender, UdpActorRef recipient, DirectLane lane, out int size)
     {
         Span<byte> payload = stackalloc byte[PayloadCompressor.MinimumLength - 1];
-        if (Protobuf.TryWrite(message, payload, out size) is not { } type || size > MaximumMessage)
+        if (Protobuf.TryWrite(message, serializer, payload, out size) is not { } type || size > MaximumMessage)
             return false;
         EnvelopePart? from;
         try

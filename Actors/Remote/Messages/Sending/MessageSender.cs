@@ -87,7 +87,7 @@ internal sealed class MessageSender
         var isAside = _lanes.IsAside(peer, sequence);
         var direct = isAside ? null : DirectLane.For(peer, outgoing, lane);
         if (message is IBufferMessage protobuf && direct is { } open
-            && _encoder.TrySendProtobuf(protobuf, sender, recipient, open, out var length))
+            && _encoder.TrySendProtobuf(protobuf, serializer, sender, recipient, open, out var length))
         {
             Statistics?.OnSerialized(outgoing, length);
             return;
