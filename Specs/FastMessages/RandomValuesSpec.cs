@@ -89,7 +89,7 @@ public sealed class RandomValuesSpec(ITestOutputHelper output)
         static IEnumerable<Type> PartsOf(Type type)
         {
             var arguments = type.IsArray ? [type.GetElementType()!] : type.GetGenericArguments();
-            Type[] chosenLater = [typeof(OwnList<>), typeof(Derived<>), typeof(Surrogate<>)];
+            Type[] chosenLater = [typeof(OwnList<>), typeof(Derived<>), typeof(Surrogate<>), typeof(Hidden<>)];
             var related = arguments.Length == 1 ? chosenLater.Select(other => other.MakeGenericType(arguments)) : [];
             return [type, .. related, .. arguments.SelectMany(PartsOf)];
         }
@@ -100,7 +100,9 @@ public sealed class RandomValuesSpec(ITestOutputHelper output)
     {
         var inner = type.IsArray ? [type.GetElementType()!] : type.GetGenericArguments();
         var isConfused = (type.IsArray || type.IsInterface) && type.ToString().Contains("Immutable", StringComparison.Ordinal);
-        return !isConfused && inner.All(HyperionKnows);
+
+        // Hyperion would need all private classes inside those of .NET in its list.
+        return !isConfused && type != typeof(OfLibraries) && inner.All(HyperionKnows);
     }
 
     /// <summary>Gives a node a converter, and returns the action that removes it.</summary>

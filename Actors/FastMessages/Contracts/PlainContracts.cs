@@ -1,4 +1,5 @@
 using System.Reflection;
+using ActorUdp.Remote.Serializers;
 using Akka.Util;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Converters;
@@ -18,6 +19,8 @@ internal static class PlainContracts
     private static readonly DiscriminatedUnionConverter _unions = new();
     private static readonly Assembly _newtonsoft = typeof(JsonConvert).Assembly;
 
+    public static SameValues Values { get; } = new(_resolver, converts: _ => false);
+
     /// <exception cref="UnfitTypeException">The contract isn't plain.</exception>
     public static JsonContract Of(Type type)
     {
@@ -36,6 +39,10 @@ internal static class PlainContracts
             throw new UnfitTypeException($"{type} is no plain object: it is a collection, or has its own way to be serialized");
         return [.. contract.Properties.Where(IsSent)];
     }
+
+    /// <summary>The members whose constructor or setter may change a value that arrives.</summary>
+    public static MemberShape[] ChangedIn(Type type) =>
+        Array.FindAll(ObjectShape.Of((JsonObjectContract)Of(type)).Members, member => member.MayBeChanged);
 
     /// <summary>The members that the application keeps out of JSON.</summary>
     public static IEnumerable<MemberInfo> IgnoredOf(Type type) =>

@@ -91,6 +91,8 @@ internal static class PackedMembers
         // The sender may have set such a member later. MemoryPack only gives its value to the constructor.
         if (Array.Find(passed, CanSet) is { } changed && !OnlyStores(constructor!))
             throw new UnfitTypeException($"the constructor of {type} may change a member such as {changed.Name}");
+        if (PlainContracts.ChangedIn(type) is [var other, ..])
+            throw new UnfitTypeException($"a constructor or setter of {type} may change {other.Contract.UnderlyingName}");
         var arriving = written.Where(CanSet).Concat(passed);
         if (HiddenState.Find(type, [.. arriving, .. PlainContracts.IgnoredOf(type)]) is { } hidden)
             throw new UnfitTypeException($"{type} would lose its field {hidden.Name}, which MemoryPack leaves out");

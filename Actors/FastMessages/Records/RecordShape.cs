@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using ActorUdp.FastMessages.Contracts;
+using ActorUdp.Remote.Serializers;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 
@@ -29,7 +30,7 @@ internal sealed record RecordShape(ConstructorInfo? Constructor, IReadOnlyList<R
             throw new UnfitTypeException($"{type}.{special.UnderlyingName} has a control character in its name for JSON");
         var constructor = ConstructorOf(type, properties);
         var parameters = constructor?.GetParameters() ?? [];
-        RecordMember[] members = [.. properties.Select(property => MemberOf(property, parameters))];
+        RecordMember[] members = [.. properties.Select(property => MemberOf(type, property, parameters))];
         if (Array.Find(parameters, parameter => !members.Any(member => member.Parameter == parameter.Position)) is { } missing)
         {
             throw new UnfitTypeException(
@@ -57,12 +58,15 @@ internal sealed record RecordShape(ConstructorInfo? Constructor, IReadOnlyList<R
             ?? (open.Length == 1 ? open[0] : throw new UnfitTypeException($"{type} needs a constructor without parameters, or a single public one"));
     }
 
-    private static RecordMember MemberOf(JsonProperty property, ParameterInfo[] parameters)
+    private static RecordMember MemberOf(Type type, JsonProperty property, ParameterInfo[] parameters)
     {
         var member = PlainContracts.MemberOf(property);
         var parameter = Array.Find(parameters, p => Fits(p, StringComparison.Ordinal))
             ?? Array.Find(parameters, p => Fits(p, StringComparison.OrdinalIgnoreCase));
-        return new RecordMember(property.PropertyName!, member, property.PropertyType!, parameter?.Position ?? -1, property.Writable);
+        return new(property.PropertyName!, member, property.PropertyType!, parameter?.Position ?? -1, property.Writable)
+        {
+            Changed = Array.Find(PlainContracts.ChangedIn(type), changed => changed.Contract == property),
+        };
 
         bool Fits(ParameterInfo candidate, StringComparison comparison) =>
             string.Equals(candidate.Name, property.UnderlyingName, comparison) && candidate.ParameterType.IsAssignableFrom(property.PropertyType);
@@ -77,6 +81,9 @@ internal sealed record RecordShape(ConstructorInfo? Constructor, IReadOnlyList<R
 /// <param name="IsSet">Whether the member is set after the constructor has run, which may change the values that it gets.</param>
 internal sealed record RecordMember(string Name, MemberInfo Member, Type Type, int Parameter, bool IsSet)
 {
+    /// <summary>The member, if its constructor or setter may change a value; otherwise null.</summary>
+    public MemberShape? Changed { get; init; }
+
     /// <summary>Whether messages contain the member. Others are computed from these.</summary>
     public bool IsWritten => Parameter >= 0 || IsSet;
 

@@ -124,7 +124,6 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
     }
 
     /// <summary>Returns a message as other nodes get it: Akka's bytes, and corrections if those lose something.</summary>
-    /// <exception cref="JsonSerializationException">A member would arrive changed.</exception>
     public byte[] ToCorrectedBinary(object message)
     {
         using var text = Write(message);

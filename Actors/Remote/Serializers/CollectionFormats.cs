@@ -30,12 +30,15 @@ internal sealed class ItemsFormat<T>(JsonFormats formats, Type type, byte[] name
 
     private readonly ItemCode<T> _items = new(formats);
     private readonly bool _isHashSet = type == typeof(HashSet<T>);
+    private readonly bool _isSet = type == typeof(HashSet<T>) || type == typeof(ImmutableHashSet<T>);
     private readonly bool _hasPlainEquality = PlainCode.HasPlainEquality(typeof(T));
 
     public override void Write(JsonOutput output, object value, bool hasNumber)
     {
         if (!output.TryEnter(value, this))
             return;
+        if (_isSet && !KeyComparers.IsHarmless((value as HashSet<T>)?.Comparer ?? ((ImmutableHashSet<T>)value).KeyComparer))
+            output.OnPossibleLoss();
         WriteHead(output, 0);
         output.WriteRaw(",\"$values\":["u8);
         var isFirst = true;
@@ -104,7 +107,10 @@ internal sealed class DictionaryFormat<TKey, T>(JsonFormats formats, Type type, 
         if (output.TryWriteReference(value, hasNumber) || !output.TryEnter(value, this))
             return;
         WriteHead(output, hasNumber ? output.Graph.Count : 0);
-        foreach ((var key, var item) in (Dictionary<TKey, T>)value)
+        var dictionary = (Dictionary<TKey, T>)value;
+        if (!KeyComparers.IsHarmless(dictionary.Comparer))
+            output.OnPossibleLoss();
+        foreach ((var key, var item) in dictionary)
         {
             output.WriteRaw(","u8);
             var text = DictionaryKey.ToText(key);

@@ -88,7 +88,7 @@ internal sealed class JsonFormats(IContractResolver contracts, int patience, Fun
         if (!_names.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name, out var type))
         {
             type = _names.Count < MaximumTypes ? Resolve(name.ToString()) : null;
-            if (type is null)
+            if (type is null or MarkedType)
                 return null;
             _names[name.ToString()] = type;
         }

@@ -25,7 +25,8 @@ internal sealed record JsonMember(Type Owner, JsonProperty Contract, MemberInfo?
     public bool HasPlainGetter { get; } = PlainCode.Is((Member as PropertyInfo)?.GetMethod, Owner);
 
     /// <summary>Whether the application can't notice that the member is set.</summary>
-    public bool HasPlainSetter { get; } = Member is not null && PlainCode.Is((Member as PropertyInfo)?.SetMethod, Owner);
+    public bool HasPlainSetter { get; } =
+        Contract.ValueProvider is not (ExactMember or KeptMember) && PlainCode.Is((Member as PropertyInfo)?.SetMethod, Owner);
 
     /// <summary>Whether the application can't notice that a value is compared with the default value.</summary>
     public bool HasPlainComparison => !Type.IsValueType || PlainCode.HasPlainEquality(Type);

@@ -34,10 +34,10 @@ internal sealed class JsonSlot(JsonFormats formats, Type declared)
             return;
         }
         var format = _written;
-        if (format is null || (!_hasOneType && format.Type != value.GetType()))
+        if (format is null || !Fits(format, value))
         {
             format = formats.Of(value.GetType());
-            if (format is null || (_isSealed && declared != value.GetType()) || IsSimpleInInterface(format))
+            if (format is null || !IsAllowed(format, value))
             {
                 output.Fail();
                 return;
@@ -62,8 +62,17 @@ internal sealed class JsonSlot(JsonFormats formats, Type declared)
     public T ReadStruct<T>(JsonInput input)
         where T : struct => Read(input) is T value ? value : input.Fail<T>();
 
-    // Such a value always needs a correction.
-    private bool IsSimpleInInterface(JsonFormat format) => format is SimpleFormat && declared != typeof(object);
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool Fits(JsonFormat format, object value) => _hasOneType || format.Type == value.GetType();
+
+    private bool IsAllowed(JsonFormat format, object value)
+    {
+        if (_isSealed && declared != value.GetType())
+            return false;
+
+        // A simple value in an interface always needs a correction.
+        return format is not SimpleFormat || declared == typeof(object);
+    }
 
     private object? ReadSimple(JsonInput input)
     {
@@ -130,5 +139,9 @@ internal sealed class JsonSlot(JsonFormats formats, Type declared)
     };
 
     // Newtonsoft reads a text that looks like a date as one.
-    private static bool MayBeDate(string text) => text is ['/', ..] || (text.Length >= 19 && char.IsDigit(text[0]) && text[10] == 'T');
+    private static bool MayBeDate(string text) => text is ['/', ..] || MayBeIsoDate(text);
+
+    private static bool MayBeIsoDate(string text) => text.Length >= "2027-01-02T03:04:05".Length
+        && char.IsDigit(text[0])
+        && text["2027-01-02".Length] == 'T';
 }

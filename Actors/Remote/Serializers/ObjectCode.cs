@@ -31,6 +31,8 @@ internal static class ObjectCode
             JsonPen.Write(pen, name),
         ];
         var shape = ObjectShape.Of(contract);
+        if (shape.Hidden is not null)
+            code.Add(Expression.Call(output, nameof(JsonOutput.OnPossibleLoss), null));
         foreach (var member in members.Where(member => member.Contract.Readable))
         {
             var restored = shape.Named(member.Contract.PropertyName)!;
@@ -67,17 +69,19 @@ internal static class ObjectCode
     {
         var constructor = FindConstructor(contract);
         var parameters = constructor?.GetParameters() ?? [];
-        var isPlain = PlainCode.Is(constructor, contract.UnderlyingType);
+        var creator = contract.OverrideCreator?.Target as ExactCreator;
+        var isPlain = creator is null && PlainCode.Is(constructor, contract.UnderlyingType);
+        var canBeCreated = constructor is not null || IsEmptyStruct(contract.UnderlyingType);
+        if (!canBeCreated || PlainCode.HasFinalizer(contract.UnderlyingType))
+            return null;
 
         // What Akka restores from a surrogate has a type, which must be checked. So a surrogate is never a placeholder.
         var isSurrogate = typeof(ISurrogate).IsAssignableFrom(contract.UnderlyingType);
-        if ((constructor is null && !IsEmptyStruct(contract.UnderlyingType))
-            || PlainCode.HasFinalizer(contract.UnderlyingType)
-            || (isSurrogate && !(isPlain && members.All(member => member.HasPlainSetter && member.HasPlainComparison)))
-            || !Fits(formats, contract, parameters, members))
-        {
+        var runsNoCode = isPlain && members.All(member => member.HasPlainSetter && member.HasPlainComparison);
+        if (isSurrogate && !runsNoCode)
             return null;
-        }
+        if (!Fits(formats, contract, parameters, members))
+            return null;
         var input = Expression.Parameter(typeof(JsonInput));
         var number = Expression.Parameter(typeof(int));
         var instance = Expression.Variable(contract.UnderlyingType);
@@ -88,7 +92,7 @@ internal static class ObjectCode
                 ? (Expression)values[from]
                 : Expression.Default(parameter.ParameterType))];
 
-        Expression create = constructor is null ? Expression.Default(instance.Type) : Expression.New(constructor, arguments);
+        var create = New(instance.Type, constructor, creator, arguments);
         create = Expression.Assign(instance, Expression.Condition(RunsCode(isPlain), create, Placeholder(instance.Type)));
 
         // An object whose constructor has no parameters is created first, because its members can refer to it.
@@ -103,7 +107,9 @@ internal static class ObjectCode
         var loop = ReadMembers(contract, members, input, (scanner, i) =>
         {
             var member = members[i];
-            if (isFirst && !member.Contract.Writable && !JsonCode.IsSimple(Nullable.GetUnderlyingType(member.Type) ?? member.Type))
+            var isSimple = JsonCode.IsSimple(Nullable.GetUnderlyingType(member.Type) ?? member.Type);
+            var isSkipped = isFirst && !member.Contract.Writable;
+            if (isSkipped && !isSimple)
                 return JsonCode.Lifted(scanner, Expression.Call(input, nameof(JsonInput.SkipValue), null));
             var read = JsonCode.ReadMember(formats, input, scanner, values[i]);
             return isFirst
@@ -141,14 +147,15 @@ internal static class ObjectCode
         {
             var setsDefault = formats.AreExact && member.Contract.DefaultValueHandling != DefaultValueHandling.Ignore;
             var isNeverNull = value.Type.IsValueType && Nullable.GetUnderlyingType(value.Type) is null;
-            return setsDefault && (isNeverNull || value.Type == typeof(ZeroMember)) ? Expression.Constant(true) : HasValue(value);
+            var isNeverLeftOut = isNeverNull || value.Type == typeof(ZeroMember);
+            return setsDefault && isNeverLeftOut ? Expression.Constant(true) : HasValue(value);
         }
     }
 
     /// <summary>Creates the code that tells the output whether Akka's reader restores a member that is written.</summary>
     private static Expression OnWritten(Expression output, MemberShape member)
     {
-        if (member.Role is MemberRole.Stored or MemberRole.Filled)
+        if (member.NeedsExactReader)
             return Expression.Call(output, nameof(JsonOutput.OnUnsettable), null);
         if (member.Role != MemberRole.Computed || JsonCode.IsSimple(member.Declared))
             return Expression.Empty();
@@ -196,17 +203,29 @@ internal static class ObjectCode
             Expression.Loop(Expression.Block(round), end));
     }
 
+    private static Expression New(Type type, ConstructorInfo? constructor, ExactCreator? creator, Expression[] arguments)
+    {
+        if (constructor is null)
+            return Expression.Default(type);
+        if (creator is null)
+            return Expression.New(constructor, arguments);
+        var boxed = Expression.NewArrayInit(typeof(object), arguments.Select(Boxed));
+        return Expression.Convert(Expression.Call(Expression.Constant(creator), nameof(ExactCreator.Create), null, boxed), type);
+    }
+
     private static Expression Store(JsonMember member, Expression instance, Expression value)
     {
         Expression provider = Expression.Constant(member.Contract.ValueProvider);
         Expression newtonsofts = Expression.Call(provider, nameof(IValueProvider.SetValue), null, Boxed(instance), Boxed(value));
+        if (!member.HasPlainSetter)
+            return newtonsofts;
+        if (member.IsOnlyStored)
+            return member.Set(instance, value);
 
         // If a plain setter refuses a value, it runs again, so that the exception is Newtonsoft's.
-        return !member.HasPlainSetter ? newtonsofts
-            : member.IsOnlyStored ? member.Set(instance, value)
-            : Expression.TryCatch(
-                Expression.Block(typeof(void), member.Set(instance, value)),
-                Expression.Catch(typeof(Exception), Expression.Block(newtonsofts, Expression.Rethrow())));
+        return Expression.TryCatch(
+            Expression.Block(typeof(void), member.Set(instance, value)),
+            Expression.Catch(typeof(Exception), Expression.Block(newtonsofts, Expression.Rethrow())));
     }
 
     /// <summary>An object whose constructor didn't run. It only has the right type, and is never changed.</summary>
@@ -218,11 +237,15 @@ internal static class ObjectCode
         Expression nothing = Expression.Default(value.Type);
 
         // Newtonsoft compares characters with the number 0, and writes all.
-        return value.Type == typeof(char) ? Expression.Constant(true)
-            : !value.Type.IsValueType ? Expression.ReferenceNotEqual(value, nothing)
-            : JsonCode.IsSimple(value.Type) ? Expression.NotEqual(value, nothing)
-            : Nullable.GetUnderlyingType(value.Type) is not null ? Expression.Property(value, nameof(Nullable<>.HasValue))
-            : Expression.Not(Expression.Call(Boxed(value), nameof(Equals), null, Boxed(nothing)));
+        if (value.Type == typeof(char))
+            return Expression.Constant(true);
+        if (!value.Type.IsValueType)
+            return Expression.ReferenceNotEqual(value, nothing);
+        if (JsonCode.IsSimple(value.Type))
+            return Expression.NotEqual(value, nothing);
+        if (Nullable.GetUnderlyingType(value.Type) is not null)
+            return Expression.Property(value, nameof(Nullable<>.HasValue));
+        return Expression.Not(Expression.Call(Boxed(value), nameof(Equals), null, Boxed(nothing)));
     }
 
     private static Expression Boxed(Expression value) => Expression.Convert(value, typeof(object));
@@ -234,14 +257,17 @@ internal static class ObjectCode
     private static ConstructorInfo? FindConstructor(JsonObjectContract contract)
     {
         var type = contract.UnderlyingType;
+        if (contract.OverrideCreator?.Target is ExactCreator creator)
+            return creator.Constructor;
         if (contract.OverrideCreator is not null)
-        {
-            return type.GetConstructors(All).FirstOrDefault(constructor => constructor.IsDefined(typeof(JsonConstructorAttribute), inherit: true))
-                ?? type.GetConstructors().FirstOrDefault();
-        }
-        return type.IsAbstract || type.IsValueType ? null
-            : contract.DefaultCreator is not null ? type.GetConstructor(All, [])
-            : type.GetConstructors() is [var single] ? single : null;
+            return Array.Find(type.GetConstructors(All), IsMarked) ?? type.GetConstructors().FirstOrDefault();
+        if (type.IsAbstract || type.IsValueType)
+            return null;
+        if (contract.DefaultCreator is not null)
+            return type.GetConstructor(All, []);
+        return type.GetConstructors() is [var single] ? single : null;
+
+        static bool IsMarked(ConstructorInfo constructor) => constructor.IsDefined(typeof(JsonConstructorAttribute));
     }
 
     private static bool Fits(JsonFormats formats, JsonObjectContract contract, ParameterInfo[] parameters, List<JsonMember> members)
@@ -251,11 +277,15 @@ internal static class ObjectCode
             return false;
         if (parameters.Length == 0)
             return members.All(member => member.Parameter < 0);
-        return parameters.Length == contract.CreatorParameters.Count
-            && contract.CreatorParameters.All(JsonMember.IsPlain)
-            && members.All(member => member.Parameter < 0
-                ? member.Type != typeof(char) && (member.Contract.Writable || !IsCollection(formats, member.Type))
-                : parameters[member.Parameter].ParameterType == member.Type && members.Count(other => other.Parameter == member.Parameter) == 1);
+        if (parameters.Length != contract.CreatorParameters.Count || !contract.CreatorParameters.All(JsonMember.IsPlain))
+            return false;
+        return members.All(member => member.Parameter < 0 ? CanBeSetLater(member) : IsArgument(member));
+
+        bool CanBeSetLater(JsonMember member) =>
+            member.Type != typeof(char) && (member.Contract.Writable || !IsCollection(formats, member.Type));
+
+        bool IsArgument(JsonMember member) => parameters[member.Parameter].ParameterType == member.Type
+            && members.Count(other => other.Parameter == member.Parameter) == 1;
     }
 
     /// <summary>Newtonsoft adds items to collections that the constructor has created.</summary>

@@ -61,7 +61,7 @@ internal sealed class ObjectFormat(
 
     private static bool IsSupported(JsonObjectContract contract) => contract is
     {
-        OverrideCreator: null or { Target: not HiddenConstructor },
+        OverrideCreator: null or { Target: not ExactCreator { Hidden: not null } },
         IsReference: null,
         ItemConverter: null,
         ItemIsReference: null,

@@ -158,7 +158,10 @@ internal static class TypeDrawing
     private const int MaximumDepth = 3;
 
     private static readonly Type[] _own =
-        [typeof(Card), typeof(IPet), typeof(Pin), typeof(Buffers), typeof(Bound), typeof(Masked)];
+    [
+        typeof(Card), typeof(IPet), typeof(Pin), typeof(Buffers), typeof(Bound), typeof(Masked), typeof(Ordered),
+        typeof(OfLibraries),
+    ];
 
     // The binary formats can carry these. They are drawn more often, because one other type makes the whole message JSON.
     private static readonly Type[] _ordinary =
@@ -172,7 +175,8 @@ internal static class TypeDrawing
         typeof(Any<>), typeof(Ignored<>), typeof(IgnoredByBoth<>), typeof(IgnoredByMemoryPack<>), typeof(IgnoredGetter<>),
         typeof(PrivateState<>), typeof(PrivateGetter<>), typeof(PrivateMember<>), typeof(OptIn<>), typeof(Conditional<>),
         typeof(MaskedMember<>), typeof(MaskedItems<>), typeof(MaskedParameter<>), typeof(Callback<>), typeof(Surrogated<>),
-        typeof(TwoConstructors<>), typeof(Defaulted<>),
+        typeof(TwoConstructors<>), typeof(Defaulted<>), typeof(Doubled<>), typeof(Incremented<>), typeof(Held<>),
+        typeof(ByTuple<>),
     ];
 
     public static Type Next(Random random)

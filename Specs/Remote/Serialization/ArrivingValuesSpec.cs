@@ -68,19 +68,16 @@ public sealed class ArrivingValuesSpec : NodesSpec
     }
 
     [Fact]
-    public async Task A_refused_message_is_a_dead_letter_and_the_log_names_the_member()
+    public async Task The_receiver_of_a_refused_message_logs_the_member()
     {
         RemoteNode a = Start("a", Remoting.Udp), b = Start("b", Remoting.Udp);
         b.Echo("echo");
         var echo = await a.Resolve(b, "echo");
-        TestProbe log = a.Subscribe(typeof(LogEvent)), letters = a.Subscribe(typeof(DeadLetter));
-        var parent = Parent.WithChild();
-        parent.Children[0].Relatives = [parent];
+        var log = b.Subscribe(typeof(LogEvent));
 
-        echo.Tell(parent);
+        echo.Tell(new ChangedValuesSpec.Titled("a"));
 
-        await letters.FishForMessageAsync(letter => ((DeadLetter)letter).Message == parent, _timeout);
-        await log.FishForMessageAsync(line => line.ToString()!.Contains("Child.Relatives", StringComparison.Ordinal), _timeout);
+        await log.FishForMessageAsync(line => line.ToString()!.Contains("Titled.Name", StringComparison.Ordinal), _timeout);
     }
 
     [Fact]

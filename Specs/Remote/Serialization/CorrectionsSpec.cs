@@ -156,17 +156,13 @@ public sealed class CorrectionsSpec(DefaultFormatSpec.Shared shared) : IClassFix
     }
 
     [Fact]
-    public void A_message_that_would_arrive_changed_is_refused_with_the_name_of_the_member()
+    public void A_collection_can_refer_to_an_object_whose_constructor_gets_it()
     {
         var parent = Parent.WithChild();
         parent.Children[0].Relatives = [parent];
 
-        foreach (var json in Both)
-        {
-            var cycle = Assert.Throws<JsonSerializationException>(() => json.ToCorrectedBinary(parent));
-
-            Assert.Contains("Child.Relatives would arrive", cycle.Message, StringComparison.Ordinal);
-        }
+        Assert.All(Both, json => Assert.Equal(ObjectText.Of(parent), ObjectText.Of(Copy(json, parent))));
+        Assert.Equal(ReadByAkka(Akkas.ToBinary(parent)), ReadByAkka(Uncompiled.ToCorrectedBinary(parent)));
     }
 
     [Fact]

@@ -2,15 +2,13 @@ using System.Collections.Frozen;
 using System.Collections.ObjectModel;
 using System.Collections.Specialized;
 using System.Text;
-using ActorUdp.Remote;
-using Akka.Serialization;
 using Newtonsoft.Json;
 using static ActorUdp.Specs.Remote.Json.LostValues;
 
 namespace ActorUdp.Specs.Remote.Json;
 
-/// <summary>A member without a setter gets its content, keeps its wiring, and never costs the message.</summary>
-public sealed class MembersWithoutSettersSpec(DefaultFormatSpec.Shared shared) : IClassFixture<DefaultFormatSpec.Shared>
+/// <summary>A member without a setter gets its content, and keeps its wiring.</summary>
+public sealed class MembersWithoutSettersSpec(DefaultFormatSpec.Shared shared) : CopyingSpec(shared)
 {
     public interface IEvent;
 
@@ -30,7 +28,7 @@ public sealed class MembersWithoutSettersSpec(DefaultFormatSpec.Shared shared) :
     [Fact]
     public void A_peer_cannot_call_a_hidden_constructor_elsewhere()
     {
-        var json = Create(int.MaxValue);
+        var json = Uncompiled;
         byte[] bytes = [.. json.ToBinary(new One<object>(MessageId.New())), .. "/*=*/"u8];
 
         Assert.Throws<JsonSerializationException>(() => json.FromBinary(bytes, null!));
@@ -62,25 +60,6 @@ public sealed class MembersWithoutSettersSpec(DefaultFormatSpec.Shared shared) :
     public void A_NameValueCollection_arrives() => Check(
         new Held<NameValueCollection>(new() { { "a", "b" }, { "a", "c" }, { "d", null } }),
         copy => Assert.Equal(("b,c", 2), (copy.Value!["a"], copy.Value.Count)));
-
-    [Fact]
-    public void A_value_that_cannot_be_read_does_not_cost_the_message() =>
-        Check(new Held<Encoding>(Encoding.UTF8) { Id = 7 }, copy => Assert.Equal((7, null), (copy.Id, copy.Value)));
-
-    [Fact]
-    public async Task The_log_names_a_member_that_has_lost_its_value()
-    {
-        var line = new TaskCompletionSource<string>();
-        var system = shared.Serializers.System;
-        var listener = system.ActorOf(Props.Create(() => new Listener(line)));
-        using var logging = ActorSystem.Create("log", "akka { loglevel = WARNING, stdout-loglevel = OFF, loggers = [] }");
-        logging.EventStream.Subscribe(listener, typeof(Akka.Event.Warning));
-        var json = new AkkaJsonSerializer((ExtendedActorSystem)logging);
-
-        json.FromBinary(json.ToCorrectedBinary(new Held<Encoding>(Encoding.UTF8)), null!);
-
-        Assert.Contains(".Value arrives without", await line.Task.WaitAsync(TimeSpan.FromSeconds(60)), StringComparison.Ordinal);
-    }
 
     [Fact]
     public void Children_keep_their_parent()
@@ -123,21 +102,6 @@ public sealed class MembersWithoutSettersSpec(DefaultFormatSpec.Shared shared) :
             copy => Assert.Equal([7, 7, 7, 7], [.. copy.Chosen, .. copy.Cached, .. copy.View, .. copy.Wrapped]));
 
         Assert.Equal([1], Sharing.Common);
-    }
-
-    private void Check<T>(T message, Action<T> check)
-        where T : notnull
-    {
-        foreach (var json in (AkkaJsonSerializer[])[Create(int.MaxValue), (AkkaJsonSerializer)shared.Serializers.Ours])
-            check((T)json.FromBinary(json.ToCorrectedBinary(message), null!));
-    }
-
-    private AkkaJsonSerializer Create(int patience) =>
-        new(shared.Serializers.System, NewtonSoftJsonSerializerSettings.Default, patience, compilesAtOnce: true);
-
-    public sealed class Listener(TaskCompletionSource<string> line) : UntypedActor
-    {
-        protected override void OnReceive(object message) => line.TrySetResult(message.ToString()!);
     }
 
     public sealed class Held<T>

@@ -32,6 +32,10 @@ internal sealed class CorrectedText(ReadOnlyMemory<byte> akkas)
         _corrections.Add(offset, 0, offset == StartOf(owner) + 1 ? [.. member, (byte)','] : [(byte)',', .. member]);
     }
 
+    /// <summary>Replaces a part before those that have been corrected since its beginning.</summary>
+    public void ReplaceEarlier(int start, int end, string text) =>
+        _corrections.AddEarlier(start, end - start, Encoding.UTF8.GetBytes(text));
+
     public void Remove(int start, int end) => _corrections.Add(start, end - start, []);
 
     public void Replace(JsonElement json, string text) => Replace(json, Encoding.UTF8.GetBytes(text));

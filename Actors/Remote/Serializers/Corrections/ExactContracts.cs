@@ -1,7 +1,6 @@
 using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 
@@ -20,9 +19,13 @@ internal sealed class ExactContracts(IContractResolver originals, ExactReader re
     /// <summary>The member with the owners and names of the members that refer to an object from inside it.</summary>
     public const string LinksName = "=$links";
 
+    /// <summary>The member with the number of an <see cref="EarlyObject"/>.</summary>
+    public const string EarlyName = "=$early";
+
     private static readonly MethodInfo _clone = typeof(object).GetMethod(nameof(MemberwiseClone), ObjectShape.Own)!;
 
     private readonly ConcurrentDictionary<Type, JsonContract> _contracts = new();
+    private readonly ConcurrentDictionary<(Type, char), JsonContract> _marked = new();
 
     /// <summary>The member that says that another one is null, 0 or false. Its own value is null.</summary>
     public static string ZeroNameOf(MemberShape member) => "=" + member.Contract.PropertyName;
@@ -33,7 +36,9 @@ internal sealed class ExactContracts(IContractResolver originals, ExactReader re
         || MayHaveInitialItems(collection)
         || StandIns.CreatorOf(collection.UnderlyingType) is not null;
 
-    public JsonContract ResolveContract(Type type) => _contracts.GetOrAdd(type, static (own, self) => self.Create(own), this);
+    public JsonContract ResolveContract(Type type) => type is MarkedType marked
+        ? _marked.GetOrAdd((marked.UnderlyingSystemType, marked.Mark), CreateMarked)
+        : _contracts.GetOrAdd(type, static (own, self) => self.Create(own), this);
 
     // Akka's converter only reads the numbers in an ArrayList after the node has written one.
     private static bool HasUntypedItems(JsonContract collection) =>
@@ -90,25 +95,62 @@ internal sealed class ExactContracts(IContractResolver originals, ExactReader re
         DefaultValueHandling = DefaultValueHandling.Include,
     };
 
-    private static void UseStandIn(JsonObjectContract contract, StandIn standIn)
+    private JsonObjectContract CreateMarked((Type Type, char Mark) marked)
     {
-        contract.Properties.Clear();
-        contract.CreatorParameters.Clear();
-        contract.CreatorParameters.Add(NewProperty(contract.UnderlyingType, ContentName, standIn.Content, setter: null));
-        contract.OverrideCreator = arguments => arguments is [{ } content]
-            ? standIn.Create(content)
-            : RuntimeHelpers.GetUninitializedObject(ObjectShape.TypeOf(contract));
+        var original = originals.ResolveContract(marked.Type);
+        return marked.Mark == MarkedType.Early ? CreateEarly(original) : CreateStandIn(original);
     }
 
-    private static void UseConstructor(JsonObjectContract contract, JsonObjectContract original, HiddenConstructor constructor)
+    private static JsonObjectContract CreateStandIn(JsonContract original)
     {
-        foreach (var member in constructor.Parameters.Select(parameter => HiddenConstructor.MemberFor(original, parameter)!))
+        var type = original.UnderlyingType;
+        var standIn = StandIns.Of(type)
+            ?? KeyedCollections.Of(original)?.StandIn
+            ?? throw new JsonSerializationException($"A {type} can't be created from its content.");
+        var contract = new JsonObjectContract(type);
+        contract.CreatorParameters.Add(NewProperty(type, ContentName, standIn.Content, setter: null));
+        contract.OverrideCreator = arguments =>
+            standIn.Create(arguments[0] ?? throw new JsonSerializationException($"A {type} has no content."));
+        return contract;
+    }
+
+    private JsonObjectContract CreateEarly(JsonContract original)
+    {
+        var type = original.UnderlyingType;
+        if (original is not JsonObjectContract members || !ObjectShape.Of(members).CanBeEarly)
+            throw new JsonSerializationException($"The members of a {type} refer to it, but it can't be created before them.");
+        var contract = (JsonObjectContract)Create(type);
+        UseCreator(contract, ObjectShape.Of(members));
+        var early = NewProperty(type, EarlyName, typeof(object), setter: null);
+        early.Converter = new EarlyObject(type);
+        contract.CreatorParameters.Add(early);
+        return contract;
+    }
+
+    private void UseCreator(JsonObjectContract contract, ObjectShape shape)
+    {
+        var type = ObjectShape.TypeOf(contract);
+        var changed = shape.Hidden is { } hidden
+            ? hidden.Arguments.Select(member => member is { CanBeSet: true } ? member : null)
+            : contract.CreatorParameters.Select(parameter => Array.Find(shape.Members, member => IsChangedAs(member, parameter)));
+        var constructor = shape.Hidden?.Constructor ?? shape.Constructor;
+        var creator = new ExactCreator(type, constructor, [.. changed], reader.Values) { Hidden = shape.Hidden };
+        contract.OverrideCreator = creator.Create;
+
+        static bool IsChangedAs(MemberShape member, JsonProperty parameter) =>
+            member.MayBeChanged && member.Parameter?.PropertyName == parameter.PropertyName;
+    }
+
+    private static void AddParameters(JsonObjectContract contract, HiddenConstructor hidden)
+    {
+        foreach (var (i, member) in hidden.Arguments.Index())
         {
-            var parameter = NewProperty(contract.UnderlyingType, member.PropertyName!, member.PropertyType!, setter: null);
-            parameter.Converter = member.Converter;
+            // No message has a member with such a name.
+            var name = member?.Contract.PropertyName ?? $"=${i}";
+            var parameter = NewProperty(contract.UnderlyingType, name, member?.Declared ?? typeof(ZeroMember), setter: null);
+            parameter.Converter = member?.Converter;
             contract.CreatorParameters.Add(parameter);
         }
-        contract.OverrideCreator = constructor.Create;
     }
 
     private JsonContract Create(Type type)
@@ -121,6 +163,8 @@ internal sealed class ExactContracts(IContractResolver originals, ExactReader re
             RestoreMembers(members, (JsonObjectContract)original);
         else if (contract is JsonArrayContract or JsonDictionaryContract)
             RestoreItems(contract);
+        else if (contract is JsonISerializableContract fields && type.IsAssignableTo(typeof(Exception)))
+            fields.ISerializableCreator ??= arguments => ExactCreator.CreateException(type, arguments);
         return contract;
     }
 
@@ -132,27 +176,31 @@ internal sealed class ExactContracts(IContractResolver originals, ExactReader re
             contract.Properties[0].Converter = new ConvertedValueReader(type.GenericTypeArguments[0]);
             return;
         }
-        if (StandIns.Of(type) is { } standIn)
-        {
-            UseStandIn(contract, standIn);
-            return;
-        }
-        if (HiddenConstructor.Of(original) is { } hidden)
-            UseConstructor(contract, original, hidden);
         var shape = ObjectShape.Of(original);
+        if (shape.Hidden is { } hidden)
+            AddParameters(contract, hidden);
+        var changesArguments = shape.Members.Any(member => member is { Role: MemberRole.Parameter, MayBeChanged: true });
+        var mayFail = type.IsAssignableTo(typeof(Exception));
+        if (shape.Hidden is not null || (shape.Constructor is not null && (changesArguments || mayFail)))
+            UseCreator(contract, shape);
         foreach (var member in shape.Members)
         {
             var property = contract.Properties[member.Contract.PropertyName!];
-            if (member.Role == MemberRole.Computed)
-                property.Ignored = true;
-            if (member.Role is MemberRole.Stored or MemberRole.Filled)
+
+            // Only these members show whether we have chosen a constructor that restores the object.
+            var isChecked = member is { Role: MemberRole.Computed, IsComputedAnew: false } && shape.Hidden is not null;
+            if (member.Role is MemberRole.Stored or MemberRole.Filled || isChecked)
                 RestoredMember.Apply(property, member, reader);
+            else if (member.Role == MemberRole.Computed)
+                property.Ignored = true;
+            else if (member.Contract.Writable)
+                property.ValueProvider = reader.SetterOf(member);
             if (member.CanBeSet)
                 Add(contract, ZeroNameOf(member), typeof(ZeroMember), new ZeroMember(member));
         }
 
         // Akka's converter would let a message name an actor, or another object of this node, as an owner.
-        if (shape.UsesParameters)
+        if (shape.IsCreatedLast)
             Add(contract, LinksName, typeof(object[]), new LinksMember(originals)).ItemConverter = new DeclaredAs(null);
     }
 

@@ -17,8 +17,11 @@ internal sealed class ZeroMember(MemberShape member) : ExactMember
     {
         // A setter may refuse the value that the member has from the beginning.
         var type = member.Contract.PropertyType!;
-        if (!member.TryGet(target, out var current) || !Zero.Is(current, type))
-            member.Set(target, Zero.Of(type));
+        if (member.TryGet(target, out var current) && Zero.Is(current, type))
+            return;
+        member.Set(target, Zero.Of(type));
+        if (member.MayBeChanged)
+            member.TryStore(target, Zero.Of(type), keepsType: false);
     }
 }
 

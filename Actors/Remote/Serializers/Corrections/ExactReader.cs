@@ -20,13 +20,20 @@ internal sealed class ExactReader
         _settings = settings;
         _originals = originals;
         Contracts = new ExactContracts(originals, this);
+        Values = new(originals, type => ConverterOf(type) is not null);
     }
 
     public ExactContracts Contracts { get; }
 
-    public ILoggingAdapter Log => TransportLog.Of(_system);
+    public SameValues Values { get; }
 
     public JsonContract ContractOf(Type type) => _originals.ResolveContract(type);
+
+    public JsonConverter? ConverterOf(Type type) => new JsonRules(_system, _settings).ConverterOf(ContractOf(type));
+
+    /// <summary>What gives a member with a setter the value that was sent.</summary>
+    public IValueProvider SetterOf(MemberShape member) =>
+        member.MayBeChanged ? new KeptMember(member, Values) : member.Contract.ValueProvider!;
 
     /// <summary>Whether the application has a converter for a declared type in its settings.</summary>
     public bool Converts(Type declared) =>

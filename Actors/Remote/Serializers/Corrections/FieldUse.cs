@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Reflection.Emit;
+using System.Runtime.CompilerServices;
 
 namespace ActorUdp.Remote.Serializers;
 
@@ -59,12 +60,60 @@ internal static class FieldUse
     public static bool MayReturnShared(MethodInfo getter) => StepsOf(getter).Any(step => step.Target
         is FieldInfo { IsStatic: true } or MethodInfo { IsStatic: true });
 
-    /// <summary>Whether a constructor, or a method that it calls, may store a value in a field of its object.</summary>
-    /// <param name="constructor">The constructor.</param>
+    /// <summary>Whether a method, or one that it calls, may store a value in a field of its object.</summary>
+    /// <param name="method">A constructor or a setter.</param>
     /// <param name="field">The field.</param>
     /// <param name="exceptArguments">Whether it doesn't count if an argument is stored as it is.</param>
-    public static bool MayStore(ConstructorInfo constructor, FieldInfo field, bool exceptArguments) =>
-        new Search(constructor.DeclaringType!, field).MayStore(constructor, exceptArguments);
+    public static bool MayStore(MethodBase method, FieldInfo field, bool exceptArguments) =>
+        new Search(method.DeclaringType!, field).MayStore(method, exceptArguments);
+
+    /// <summary>Whether a constructor or a setter stores an argument in a field, unchanged unless it is null.</summary>
+    public static bool KeepsArgument(MethodBase method, FieldInfo field) =>
+        MayStore(method, field, exceptArguments: false)
+        && !new Search(method.DeclaringType!, field) { IgnoresHarmless = true }.MayStore(method, exceptArguments: true);
+
+    /// <summary>
+    /// The fields from which a getter computes its value. Empty if it may also depend on something else, such as a clock.
+    /// </summary>
+    public static FieldInfo[] SourcesOf(MemberInfo? member)
+    {
+        if (member is not PropertyInfo { GetMethod: { } getter })
+            return [];
+        Step[] steps = [.. StepsOf(getter)];
+        return steps.All(IsRepeatable) ? [.. steps.Select(step => step.Target).OfType<FieldInfo>().Distinct()] : [];
+    }
+
+    private static bool IsRepeatable(Step step)
+    {
+        if (step.Target is FieldInfo field)
+        {
+            var isValue = JsonCode.IsSimple(field.FieldType) || field.FieldType.IsArray;
+            return isValue && (step.Operation == OpCodes.Ldfld || step.Operation == OpCodes.Ldflda);
+        }
+        if (step.Target is not MethodBase { DeclaringType: { } type } called)
+            return true;
+
+        // Such as DateTime.Now and Guid.NewGuid().
+        if (called.IsStatic && called.GetParameters() is [])
+            return false;
+        return JsonCode.IsSimple(type) || type == typeof(Math) || type == typeof(DefaultInterpolatedStringHandler);
+    }
+
+    /// <summary>Leaves out the right side of each <c>??</c>, and the calls that only copy a collection.</summary>
+    private static IEnumerable<Step> WithoutHarmless(Step[] steps)
+    {
+        var next = 0;
+        foreach (var (i, step) in steps.Index())
+        {
+            var testsNull = step.Operation == OpCodes.Dup && steps[i + 1].Operation.Name is "brtrue" or "brtrue.s";
+            if (testsNull && steps[i + 2].Operation == OpCodes.Pop)
+                next = Math.Max(next, steps[i + 1].Operand);
+            if (step.Offset >= next && !IsView(step))
+                yield return step;
+        }
+    }
+
+    private static bool IsConstant(Step step) => step.Operation.Name!.Split('.')[0] is "ldc" or "ldstr" or "ldnull";
 
     private static int ArgumentOf(Step step) =>
         step.Operation == OpCodes.Ldarg_S ? step.Operand : Array.IndexOf(_loadsOfArguments, step.Operation);
@@ -126,6 +175,9 @@ internal static class FieldUse
     {
         private readonly HashSet<(MethodBase, bool)> _seen = [];
 
+        /// <summary>Whether a constant, a copy and an argument with a substitute for null count as arguments.</summary>
+        public bool IgnoresHarmless { get; init; }
+
         public bool MayStore(MethodBase method, bool exceptArguments)
         {
             if (!_seen.Add((method, exceptArguments)))
@@ -133,7 +185,7 @@ internal static class FieldUse
 
             // How many steps in a row have loaded an argument.
             var arguments = 0;
-            foreach (var step in StepsOf(method))
+            foreach (var step in IgnoresHarmless ? WithoutHarmless([.. StepsOf(method)]) : StepsOf(method))
             {
                 var mayStore = step.Target switch
                 {
@@ -144,7 +196,8 @@ internal static class FieldUse
                 if (mayStore)
                     return true;
                 exceptArguments &= step.Operation != OpCodes.Starg_S;
-                arguments = _loadsOfArguments.Contains(step.Operation) ? arguments + 1 : 0;
+                var isArgument = _loadsOfArguments.Contains(step.Operation) || (IgnoresHarmless && IsConstant(step));
+                arguments = isArgument ? arguments + 1 : 0;
             }
             return false;
         }

@@ -1,63 +1,96 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Newtonsoft.Json;
-using Newtonsoft.Json.Serialization;
 
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// A constructor that Akka's reader doesn't find, for example a private one, and whose parameters are all members. A peer can
-/// name any type, so it only runs inside a member without a setter, and for the types that belong to that member. Thread-safe.
+/// How the receiver creates a class for which Akka's reader finds no constructor. The class may have several public ones, or
+/// none. Thread-safe.
 /// </summary>
-internal sealed class HiddenConstructor(ConstructorInfo constructor)
+/// <param name="Type">The class.</param>
+/// <param name="Constructor">The constructor; null: none runs, and the members get their values afterwards.</param>
+/// <param name="Arguments">The member for each parameter; null: the argument is zero, as in Akka's reader.</param>
+internal sealed record HiddenConstructor(Type Type, ConstructorInfo? Constructor, MemberShape?[] Arguments)
 {
     /// <summary>The member without a setter whose value this thread is reading; null: none.</summary>
     [field: ThreadStatic]
     public static MemberShape? Reading { get; set; }
 
-    public ParameterInfo[] Parameters => constructor.GetParameters();
+    private bool TakesMembers => Array.TrueForAll(Arguments, member => member is not null);
 
-    /// <summary>Returns null if Akka's reader can create the type, or no constructor fits.</summary>
-    public static HiddenConstructor? Of(JsonObjectContract contract)
+    // Akka's reader would call such a constructor if it were the only one.
+    private bool IsPublic => Constructor is { IsPublic: true } && TakesMembers;
+
+    /// <summary>Returns null if the class must not be created.</summary>
+    public static HiddenConstructor? Of(Type type, MemberShape[] members)
     {
-        var type = contract.UnderlyingType;
-        if (contract is not { DefaultCreator: null, OverrideCreator: null, CreatorParameters.Count: 0 })
+        var isOwn = IsOfApplication(type);
+        var holdsResource = type.IsAssignableTo(typeof(IDisposable)) || PlainCode.HasFinalizer(type);
+        if (holdsResource && !isOwn)
             return null;
-        if (type.IsAbstract || type.IsValueType || !IsOfApplication(type))
+        HiddenConstructor[] candidates = [.. type.GetConstructors(ObjectShape.Own)
+            .Where(constructor => !constructor.IsDefined(typeof(CompilerGeneratedAttribute)))
+            .Where(constructor => isOwn || constructor.IsPublic)
+            .Select(constructor => new HiddenConstructor(type, constructor, MembersFor(constructor, members)))
+            .OrderByDescending(candidate => candidate.Arguments.Count(member => member is not null))];
+        if (Array.Find(candidates, candidate => candidate.TakesMembers) is { } complete)
+            return complete;
+        var withoutConstructor = new HiddenConstructor(type, Constructor: null, Arguments: []);
+        if (type.IsAssignableTo(typeof(Exception)))
+            return withoutConstructor;
+        if (!isOwn || holdsResource)
             return null;
-        var constructor = type.GetConstructors(ObjectShape.Own)
-            .Where(own => !own.IsDefined(typeof(CompilerGeneratedAttribute)))
-            .Where(own => TakesMembers(contract, own.GetParameters()))
-            .MaxBy(own => own.GetParameters().Length);
-        return constructor is null ? null : new(constructor);
+
+        // Only a constructor gives other fields their initial values.
+        return HasOnlyMembers(type, members) ? withoutConstructor : candidates.FirstOrDefault();
+    }
+
+    /// <summary>A peer can name any type. So a constructor that isn't public only runs for a member that leads to it.</summary>
+    public void CheckPlace()
+    {
+        if (IsPublic || Type.IsAssignableTo(typeof(Exception)))
+            return;
+        if (!BelongsTo(Reading?.Declared) && !BelongsTo(Reading?.Contract.DeclaringType))
+            throw new JsonSerializationException($"Unable to find a constructor to use for type {Type}.");
+    }
+
+    private static MemberShape?[] MembersFor(ConstructorInfo constructor, MemberShape[] members)
+    {
+        List<MemberShape?> arguments = [];
+        foreach (var parameter in constructor.GetParameters())
+            arguments.Add(MemberFor(parameter, [.. members.Except(arguments).OfType<MemberShape>()]));
+        return [.. arguments];
     }
 
     /// <summary>The member that a parameter is stored in, or that has its name; null: none.</summary>
-    public static JsonProperty? MemberFor(JsonObjectContract contract, ParameterInfo parameter)
+    private static MemberShape? MemberFor(ParameterInfo parameter, MemberShape[] members)
     {
+        var fitting = Array.FindAll(members, member => member.Declared.IsAssignableTo(parameter.ParameterType));
         var field = FieldUse.ThatStores(parameter);
-        MemberShape[] members = [.. ObjectShape.Of(contract).Members
-            .Where(member => member.Declared.IsAssignableTo(parameter.ParameterType))];
-        var stored = Array.Find(members, member => field is not null && member.Field?.HasSameMetadataDefinitionAs(field) == true);
-        return stored?.Contract ?? members.Select(member => member.Contract)
-            .FirstOrDefault(member => string.Equals(member.UnderlyingName, parameter.Name, StringComparison.OrdinalIgnoreCase));
+        return Array.Find(fitting, member => field is not null && member.IsIn(field)) ?? Array.Find(fitting, HasName);
+
+        bool HasName(MemberShape member) =>
+            string.Equals(member.Contract.UnderlyingName, parameter.Name, StringComparison.OrdinalIgnoreCase);
     }
 
-    public object Create(object?[] arguments)
+    private static bool HasOnlyMembers(Type? type, MemberShape[] members)
     {
-        var type = constructor.DeclaringType!;
-        var isAllowed = Reading is { } member && (Belongs(type, member.Declared) || Belongs(type, member.Contract.DeclaringType));
-        return isAllowed
-            ? constructor.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, arguments, culture: null)
-            : throw new JsonSerializationException($"Unable to find a constructor to use for type {type}.");
+        if (type is null)
+            return true;
+        var fields = type.GetFields(ObjectShape.Own);
+        return fields.All(field => members.Any(member => member.IsIn(field))) && HasOnlyMembers(type.BaseType, members);
     }
-
-    private static bool TakesMembers(JsonObjectContract contract, ParameterInfo[] parameters) => parameters.Length
-        == parameters.Select(parameter => MemberFor(contract, parameter)).OfType<JsonProperty>().Distinct().Count();
 
     private static bool IsOfApplication(Type type) => !PlainCode.IsOfDotNet(type) && !ActorInternals.IsOfAkka(type);
 
-    private static bool Belongs(Type type, Type? named) => named is not null
-        && ((IsOfApplication(named) && (named.Assembly == type.Assembly || named.IsAssignableFrom(type)))
-            || named.GenericTypeArguments.Append(named.GetElementType()).Any(part => Belongs(type, part)));
+    private bool BelongsTo(Type? named)
+    {
+        if (named is null)
+            return false;
+        var isRelated = named.Assembly == Type.Assembly || named.IsAssignableFrom(Type);
+        if (isRelated && IsOfApplication(named))
+            return true;
+        return named.GenericTypeArguments.Append(named.GetElementType()).Any(BelongsTo);
+    }
 }

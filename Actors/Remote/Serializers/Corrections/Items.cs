@@ -13,7 +13,7 @@ internal abstract class Items
         && Of(type) is not null
         && !(PlainCode.IsOfDotNet(type) && type.Namespace is "System.Collections.Immutable" or "System.Collections.Frozen");
 
-    /// <summary>Gives a collection the items of another one. Returns false if it can't be changed.</summary>
+    /// <summary>Gives a collection the items of another one. Returns false if it doesn't take them all.</summary>
     public static bool TryFill(object target, IEnumerable items) => Of(target.GetType())?.Fill(target, items) == true;
 
     /// <summary>Returns an empty collection of .NET with the type and comparer of another one; null: unknown how.</summary>
@@ -27,13 +27,27 @@ internal abstract class Items
         return type.GetConstructor([])?.Invoke([]);
     }
 
-    /// <summary>
-    /// Returns an empty collection for a field that can't hold a value itself; null: it can, or is no collection.
-    /// </summary>
-    public static object? New(Type field, object value) =>
-        field.IsInstanceOfType(value) || !AreChangeableIn(field) ? null : field.GetConstructor([])?.Invoke([]);
+    /// <summary>Returns a collection of a type with some items; null: unknown how.</summary>
+    public static object? New(Type type, IEnumerable items)
+    {
+        if (StandIns.CreatorOf(type) is { } create)
+            return create(items);
+        if (AreChangeableIn(type))
+            return type.GetConstructor([])?.Invoke([]) is { } collection && TryFill(collection, items) ? collection : null;
+        return type.GetConstructor([items.GetType()])?.Invoke([items]) ?? Immutable(type, items);
+    }
 
     protected abstract bool Fill(object target, IEnumerable items);
+
+    // ImmutableList creates an ImmutableList<T>, and so on.
+    private static object? Immutable(Type type, IEnumerable items)
+    {
+        if (type is not { Namespace: "System.Collections.Immutable", GenericTypeArguments: [var item] })
+            return null;
+        var factory = type.Assembly.GetType($"{type.Namespace}.{type.Name.Split('`')[0]}");
+        var parameter = typeof(IEnumerable<>).MakeGenericType(Type.MakeGenericMethodParameter(0));
+        return factory?.GetMethod("CreateRange", 1, [parameter])?.MakeGenericMethod(item).Invoke(null, [items]);
+    }
 
     private static Items? Of(Type type) => _types.GetOrAdd(type, static own =>
     {
@@ -63,7 +77,7 @@ internal abstract class Items
                 collection.Clear();
             foreach (var item in copy)
                 collection.Add(item);
-            return true;
+            return collection.Count == copy.Length;
         }
     }
 }

@@ -74,6 +74,10 @@ internal sealed class JsonCorrections
     /// <summary>Replaces a part of Akka's text. It must not begin before the end of the previous part.</summary>
     public void Add(int start, int length, byte[] text) => _changes.Add(new(start, length, WithoutAsterisks(text)));
 
+    /// <summary>The same for a part that may precede others. It must not overlap them.</summary>
+    public void AddEarlier(int start, int length, byte[] text) =>
+        _changes.Insert(_changes.FindLastIndex(change => change.Start < start) + 1, new(start, length, WithoutAsterisks(text)));
+
     /// <summary>Returns Akka's text with the corrections behind it.</summary>
     public byte[] AppendTo(ReadOnlySpan<byte> text)
     {

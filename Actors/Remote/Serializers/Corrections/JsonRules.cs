@@ -13,8 +13,10 @@ internal sealed class JsonRules(ExtendedActorSystem system, JsonSerializerSettin
     public ExtendedActorSystem System => system;
 
     /// <summary>Whether a <see cref="TypedValue"/> would be unwrapped, and not go to a converter of the application.</summary>
-    public bool ReadsTypedValues => _serializer.TypeNameHandling != TypeNameHandling.None
-        && Matching(typeof(object)) is NumberConverter;
+    public bool ReadsTypedValues => NamesTypes && Matching(typeof(object)) is NumberConverter;
+
+    /// <summary>Whether the receiver reads the names of types.</summary>
+    public bool NamesTypes => _serializer.TypeNameHandling != TypeNameHandling.None;
 
     public JsonContract ContractOf(Type type) => _serializer.ContractResolver.ResolveContract(type);
 

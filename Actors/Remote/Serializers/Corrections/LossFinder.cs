@@ -47,7 +47,6 @@ internal sealed class LossFinder
     /// <param name="message">The message.</param>
     /// <param name="text">Akka's JSON.</param>
     /// <param name="numbers">Its objects; null if no converter has written a part of it.</param>
-    /// <exception cref="JsonSerializationException">A member would arrive changed.</exception>
     public static byte[]? Correct(JsonRules rules, object message, ReadOnlyMemory<byte> text, ObjectNumbers? numbers) =>
         new LossFinder(rules, new(), text, numbers, new()).Correct(message, new(typeof(object)));
 
@@ -138,13 +137,17 @@ internal sealed class LossFinder
             SimpleLosses.CheckToken(_text, json, token, keepsMarks: token is JObject && place.Declared == typeof(object));
         else if (!IsReadAsSent(json, value, place.Declared))
             CheckConverted(json);
+        else if (StandIns.Of(contract.UnderlyingType) is { } standIn)
+            UseStandIn(json, value, contract.UnderlyingType, standIn, place);
+        else if (NeedsKeys(value, contract, place) && KeyedCollections.Of(contract) is { } keyed)
+            UseStandIn(json, value, OrdinaryCollections.For(contract, place.Declared) ?? value.GetType(), keyed.StandIn, place);
         else if (contract is JsonObjectContract members && json.ValueKind == JsonValueKind.Object)
             CheckObject(json, value, members, isConverted: false);
         else if (contract is JsonArrayContract list)
             CheckList(json, value, list, place);
         else if (contract is JsonDictionaryContract dictionary && json.ValueKind == JsonValueKind.Object)
             CheckDictionary(json, value, dictionary, place);
-        else if (contract is JsonISerializableContract && value is Exception or StringBuilder && WritesFields(value.GetType()))
+        else if (contract is JsonISerializableContract && value is Exception or StringBuilder)
             CheckSerializable(json, value, place);
         else
             CheckConverted(json);
@@ -171,7 +174,10 @@ internal sealed class LossFinder
         var value = JsonHeads.Of(json, "$type"u8) is null ? null : _numbers?.Find(JsonHeads.Of(json, "$id"u8)?.ToString());
         if (value is not null && _rules.ContractOf(value.GetType()) is JsonObjectContract contract)
         {
-            CheckObject(json, value, contract, isConverted: true);
+            if (StandIns.Of(contract.UnderlyingType) is { } standIn)
+                UseStandIn(json, value, contract.UnderlyingType, standIn, new(typeof(object)));
+            else
+                CheckObject(json, value, contract, isConverted: true);
             return;
         }
         _received.Add(value, json);
@@ -179,10 +185,29 @@ internal sealed class LossFinder
             CheckConverted(property.Value);
     }
 
-    // Otherwise, an exception that Akka's reader refuses would arrive without the values of its own fields.
-    private static bool WritesFields(Type type) => PlainCode.IsOfDotNet(type)
-        || ((type.GetFields(ObjectShape.Own) is [] || type.GetMember("GetObjectData", ObjectShape.Own) is not [])
-            && WritesFields(type.BaseType!));
+    private bool NeedsKeys(object value, JsonContract contract, Place place)
+    {
+        if (contract is not (JsonArrayContract or JsonDictionaryContract))
+            return false;
+
+        // A stand-in would have the items without their converter.
+        if (place.Inner(typeof(object), (JsonContainerContract)contract).Converter is not null)
+            return false;
+        var becomesList = contract is JsonArrayContract && OrdinaryCollections.For(contract, place.Declared) is not null;
+        return !becomesList && KeyedCollections.AreLostIn(value, contract, _rules);
+    }
+
+    /// <summary>Replaces the JSON of an object by its content.</summary>
+    private void UseStandIn(JsonElement json, object value, Type type, StandIn standIn, Place place)
+    {
+        if (!_rules.NamesTypes || place.Inner(typeof(object)).Converter is not null)
+            return;
+        _received.Add(value, json);
+        var number = JsonHeads.Of(json, "$id"u8) is { } id ? $"\"$id\":{id.GetRawText()}," : "";
+        var name = JsonConvert.ToString(MarkedType.StandIn + _rules.NameOf(type));
+        var head = Encoding.UTF8.GetBytes($"{{{number}\"$type\":{name},\"{ExactContracts.ContentName}\":");
+        _text.Replace(json, [.. head, .. WriteExact(standIn.Take(value), new(standIn.Content)), (byte)'}']);
+    }
 
     /// <summary>The constructors of these types can't read the numbers that Akka's converter has marked.</summary>
     private void CheckSerializable(JsonElement json, object value, Place place)
@@ -247,9 +272,8 @@ internal sealed class LossFinder
         var number = place.Owner is null or ValueType ? null : JsonHeads.Of(place.OwnerJson, "$id"u8);
         if (place.Member is not { CanBeSet: true } || number is not { } owner)
         {
-            throw new JsonSerializationException(
-                $"{place.Member?.FullName} would arrive with null for a {target.Value.GetType()} that contains it. "
-                + "Give that type a constructor without parameters, or give the member the attribute [JsonIgnore].");
+            target.MustBeEarly = true;
+            return;
         }
         var name = JsonConvert.ToString(place.Member.Contract.PropertyName);
         var reference = ReferenceEquals(place.Owner, target.Value) ? "true" : $"{{\"$ref\":{owner.GetRawText()}}}";
@@ -259,14 +283,9 @@ internal sealed class LossFinder
     private void CheckObject(JsonElement json, object value, JsonObjectContract contract, bool isConverted)
     {
         _received.Add(value, json);
-        if (StandIns.Of(contract.UnderlyingType) is { } standIn)
-        {
-            var content = WriteExact(standIn.Take(value), new(standIn.Content));
-            _text.InsertMember(json, _text.EndOf(json) - 1, ExactContracts.ContentName, content);
-            return;
-        }
         var shape = ObjectShape.Of(contract);
-        if (shape.UsesParameters)
+        _needsExactReader |= shape.Hidden is not null;
+        if (shape.IsCreatedLast)
             _received.Begin(value);
 
         // Newtonsoft writes the members in the order of the contract.
@@ -275,6 +294,7 @@ internal sealed class LossFinder
         var hasNext = properties.MoveNext();
         for (; hasNext && JsonHeads.IsHead(properties.Current); hasNext = properties.MoveNext())
             end = _text.EndOf(properties.Current.Value);
+        var endOfHead = end;
         List<MemberShape>? zeros = null;
         foreach (var member in shape.Members)
         {
@@ -295,9 +315,20 @@ internal sealed class LossFinder
 
         foreach (var member in zeros ?? [])
             _text.InsertMember(json, _text.EndOf(json) - 1, ExactContracts.ZeroNameOf(member), "null"u8);
-        var links = shape.UsesParameters ? _received.End() : null;
-        if (links is not null)
+        var unfinished = shape.IsCreatedLast ? _received.End() : null;
+        if (unfinished?.Links is { } links)
             _text.Insert(_text.EndOf(json) - 1, $",\"{ExactContracts.LinksName}\":[{string.Join(',', links)}]");
+        if (unfinished is { MustBeEarly: true } && _rules.NamesTypes)
+            MakeEarly(json, value, endOfHead);
+    }
+
+    /// <summary>Lets the receiver allocate an object before it reads the arguments of its constructor.</summary>
+    private void MakeEarly(JsonElement json, object value, int endOfHead)
+    {
+        var number = JsonHeads.Of(json, "$id"u8)!.Value;
+        var name = JsonConvert.ToString(MarkedType.Early + _rules.NameOf(value.GetType()));
+        var head = $"\"$type\":{name},\"{ExactContracts.EarlyName}\":{number.GetRawText()}";
+        _text.ReplaceEarlier(_text.StartOf(json) + 1, endOfHead, head);
     }
 
     private void CheckMember(JsonElement json, Place place, bool isConverted)
@@ -309,7 +340,7 @@ internal sealed class LossFinder
             _needsExactReader |= member.IsReadForConstructor && JsonHeads.Of(json, "$type"u8) is not null;
             return;
         }
-        _needsExactReader |= member.Role is MemberRole.Stored or MemberRole.Filled;
+        _needsExactReader |= member.NeedsExactReader;
         if (member.IsExactIfWritten)
             return;
         if (!isConverted && member.TryGet(place.Owner!, out var value))

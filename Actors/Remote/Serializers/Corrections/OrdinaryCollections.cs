@@ -9,8 +9,7 @@ internal static class OrdinaryCollections
     public static Type? For(JsonContract collection, Type declared)
     {
         var type = collection.UnderlyingType;
-        var isHidden = type.Name.StartsWith('<') || (PlainCode.IsOfDotNet(type) && (type.IsNested || type.IsNotPublic));
-        if (!isHidden || type.IsArray || collection.DefaultCreator is not null)
+        if (collection.DefaultCreator is not null || !IsHidden(type))
             return null;
         Type[] substitutes = collection switch
         {
@@ -21,5 +20,14 @@ internal static class OrdinaryCollections
             _ => [],
         };
         return Array.Find(substitutes, declared.IsAssignableFrom);
+    }
+
+    private static bool IsHidden(Type type)
+    {
+        if (type.IsArray)
+            return false;
+        var isOfCompiler = type.Name.StartsWith('<');
+        var isInternal = type.IsNested || type.IsNotPublic;
+        return isOfCompiler || (isInternal && PlainCode.IsOfDotNet(type));
     }
 }

@@ -40,12 +40,12 @@ internal sealed class ReceivedObjects
     /// <summary>Begins an object that the receiver only creates after it has read its members.</summary>
     public void Begin(object value) => _unfinished.Add(new(value));
 
-    /// <summary>Ends that object. Returns the members that refer to it; null: none.</summary>
-    public List<string>? End()
+    /// <summary>Ends that object.</summary>
+    public Unfinished End()
     {
-        var links = _unfinished[^1].Links;
+        var last = _unfinished[^1];
         _unfinished.RemoveAt(_unfinished.Count - 1);
-        return links;
+        return last;
     }
 
     /// <summary>Returns null if the receiver has created the object, or hasn't begun to.</summary>
@@ -71,5 +71,8 @@ internal sealed class ReceivedObjects
     {
         /// <summary>For each member that refers to it: its owner and its name, as JSON.</summary>
         public List<string>? Links { get; set; }
+
+        /// <summary>Whether something refers to it that the receiver can't change afterwards.</summary>
+        public bool MustBeEarly { get; set; }
     }
 }

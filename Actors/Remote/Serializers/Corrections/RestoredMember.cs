@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Runtime.CompilerServices;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
 using Newtonsoft.Json.Serialization;
@@ -7,16 +6,15 @@ using Newtonsoft.Json.Serialization;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// Gives a member without a setter the value that was sent. If that fails, the message is delivered as Akka's reader delivers
-/// it, and the log names the member. Thread-safe.
+/// Gives a member without a setter the value that was sent. If the receiver can't create that value, the member must already
+/// have it. Otherwise, the message is refused. Thread-safe.
 /// </summary>
 internal sealed class RestoredMember(MemberShape member, ExactReader reader) : ExactMember
 {
-    private static readonly ConditionalWeakTable<MemberShape, object> _reported = [];
-
     /// <summary>Changes the copy of a member's contract.</summary>
     public static void Apply(JsonProperty property, MemberShape member, ExactReader reader)
     {
+        property.Ignored = false;
         property.Writable = true;
         property.Readable = false;
         property.ValueProvider = new RestoredMember(member, reader);
@@ -37,12 +35,15 @@ internal sealed class RestoredMember(MemberShape member, ExactReader reader) : E
             if (value is not Unreadable unreadable)
                 restorer.Restore(member, value);
             else if (IsLost(restorer, target, unreadable) && !TryReadInto(restorer.OwnValueOf(member), unreadable))
-                Report(unreadable.Cause);
+                throw unreadable.Cause;
+        }
+        catch (Exception) when (target is Exception)
+        {
+            // A failure must reach the actor that waits for it. Akka's serializer for exceptions also leaves such parts out.
         }
         catch (Exception e)
         {
-            // A setter or a handler has refused a value. Akka's reader wouldn't have called it.
-            Report(e);
+            throw member.Refusal(e.Message, e);
         }
         finally
         {
@@ -50,29 +51,25 @@ internal sealed class RestoredMember(MemberShape member, ExactReader reader) : E
         }
     }
 
-    /// <summary>JSON without what only numbers and corrects it.</summary>
-    private static JToken Essence(string json)
-    {
-        using var text = new JsonTextReader(new StringReader(json)) { DateParseHandling = DateParseHandling.None };
-        var token = JToken.ReadFrom(text);
-        var properties = (token as JContainer)?.Descendants().OfType<JProperty>() ?? [];
-        foreach (var property in properties.Where(property => property.Name is "$id" or ['=', ..]).ToList())
-            property.Remove();
-        return token;
-    }
-
     private bool IsLost(Restorer restorer, object target, Unreadable unreadable)
     {
-        // The application's converter only writes.
-        if (unreadable.IsConverted)
+        if (IsOnlyWritten(unreadable.Cause))
             return false;
         if (!member.TryGet(target, out var current) || current is null)
             return true;
-        return !restorer.IsTool(current) && !IsSame(current, unreadable.Json);
+
+        // Such a getter computes a new collection each time.
+        if (member.Role == MemberRole.Filled && !ReferenceEquals(current, restorer.OwnValueOf(member)))
+            return false;
+        return !restorer.IsTool(current) && !new SameJson(reader).Is(current, unreadable.Json);
     }
 
-    private bool IsSame(object current, string? sent) =>
-        sent is not null && reader.TryWrite(current) is { } own && JToken.DeepEquals(Essence(own), Essence(sent));
+    /// <summary>Whether the application has a converter for the member that isn't meant to read.</summary>
+    private bool IsOnlyWritten(Exception failure)
+    {
+        var converter = member.Converter ?? reader.ConverterOf(member.Declared);
+        return converter is not null && (!converter.CanRead || failure is NotSupportedException or NotImplementedException);
+    }
 
     /// <summary>Only the owner may know how to create the object.</summary>
     private bool TryReadInto(object? own, Unreadable unreadable)
@@ -96,25 +93,12 @@ internal sealed class RestoredMember(MemberShape member, ExactReader reader) : E
         return unreadable.Serializer.Deserialize(text, item.MakeArrayType()) is IEnumerable items && Items.TryFill(own, items);
     }
 
-    private void Report(Exception cause)
-    {
-        if (!_reported.TryAdd(member, member))
-            return;
-        reader.Log.Warning(
-            "{Member} arrives without the value that was sent, because that can't be restored: {Cause} Give its type a "
-            + "constructor for JSON, or give the member the attribute [JsonIgnore]. This is logged once.",
-            member.FullName,
-            cause.Message);
-    }
-
     /// <summary>A value that the receiver can't create.</summary>
     /// <param name="Json">What was sent; null: unknown.</param>
-    /// <param name="IsConverted">Whether a converter of the member has failed.</param>
     /// <param name="Cause">The failure.</param>
     /// <param name="Outer">The reader of the message.</param>
     /// <param name="Serializer">Its serializer.</param>
-    private sealed record Unreadable(
-        string? Json, bool IsConverted, Exception Cause, JsonReader Outer, JsonSerializer Serializer);
+    private sealed record Unreadable(string? Json, Exception Cause, JsonReader Outer, JsonSerializer Serializer);
 
     /// <summary>Reads the value. Akka's reader skips it, so nobody has made sure that it can be read.</summary>
     internal sealed class Attempt(MemberShape member) : ReadingConverter
@@ -137,7 +121,7 @@ internal sealed class RestoredMember(MemberShape member, ExactReader reader) : E
             }
             catch (Exception e)
             {
-                return new Unreadable(json, !IsPlain, e, reader, serializer);
+                return new Unreadable(json, e, reader, serializer);
             }
             finally
             {

@@ -20,17 +20,23 @@ internal readonly struct Restorer(ExactReader reader, object target, Constructor
     /// <summary>The object that holds the others.</summary>
     private object? Parent { get; init; }
 
+    /// <exception cref="Newtonsoft.Json.JsonSerializationException">The member can't get the value.</exception>
     public void Restore(MemberShape member, object? value)
     {
         member.TryGet(target, out var current);
         if (member.Role == MemberRole.Filled)
         {
-            if (value is IEnumerable items && current is not null)
-                Items.TryFill(current, items);
+            TryFillItems(current, value);
             return;
         }
         if (Stays(current, value))
             return;
+        if (member.Role == MemberRole.Computed)
+        {
+            if (!Items.AreChangeableIn(member.Declared) || !TryFillItems(current, value))
+                throw member.Refusal("No constructor gets it.");
+            return;
+        }
         var stored = member.Field?.GetValue(target);
 
         // The getter may return a view or a copy of its field.
@@ -39,9 +45,9 @@ internal readonly struct Restorer(ExactReader reader, object target, Constructor
         if (stored is not null && value is not null && TryFill(stored, value, keepsType))
             return;
         if (member.Contract.Writable)
-            member.Set(target, value);
-        else if (member.Field is { } field)
-            Replace(field, stored, value, keepsType);
+            reader.SetterOf(member).SetValue(target, value);
+        else if (!member.TryStore(target, value, keepsType) && member.Field is not null)
+            throw member.Refusal($"Its field can't hold a {value!.GetType()}.");
     }
 
     /// <summary>Returns the object behind a member if it may be filled; otherwise null.</summary>
@@ -49,15 +55,15 @@ internal readonly struct Restorer(ExactReader reader, object target, Constructor
     {
         if (member.Role == MemberRole.Filled)
             return member.TryGet(target, out var current) ? current : null;
-        var stored = member.Field!.GetValue(target);
+        var stored = member.Field?.GetValue(target);
         return _own.Contains(stored) ? stored : null;
     }
 
-    /// <summary>A lock, a stopwatch or a stream of the receiver is better than a copy without its private state.</summary>
-    public bool IsTool(object current) => PlainCode.IsOfDotNet(current.GetType())
-        && current is not (IEnumerable or ValueType)
-        && reader.ContractOf(current.GetType()) is JsonObjectContract contract
-        && !ObjectShape.Of(contract).UsesParameters;
+    public bool IsTool(object current) =>
+        reader.ContractOf(current.GetType()) is JsonObjectContract contract && ObjectShape.Of(contract).IsTool;
+
+    private static bool TryFillItems(object? current, object? value) =>
+        current is not null && value is IEnumerable items && Items.TryFill(current, items);
 
     // An equal object may be a singleton, or have state that JSON doesn't show.
     private bool Stays(object? current, object? value)
@@ -72,7 +78,9 @@ internal readonly struct Restorer(ExactReader reader, object target, Constructor
             return current is string ? current.Equals(value) : RuntimeHelpers.Equals(current, value);
         if (current is ICollection own && value is ICollection sent && own.Count != sent.Count)
             return false;
-        return IsTool(current) || (reader.TryWrite(current) is { } json && json == reader.TryWrite(value));
+        if (IsTool(current) || reader.Values.Are(current, value))
+            return true;
+        return reader.TryWrite(current) is { } json && json == reader.TryWrite(value);
     }
 
     private bool TryFill(object stored, object value, bool keepsType)
@@ -128,17 +136,4 @@ internal readonly struct Restorer(ExactReader reader, object target, Constructor
 
     private static bool IsSent(MemberShape member, object copy, object? value) =>
         member.Contract.ShouldSerialize?.Invoke(copy) != false && !(value is null && member.IsOmittedByChoice(value));
-
-    private void Replace(FieldInfo field, object? stored, object? value, bool keepsType)
-    {
-        // The new collection keeps the comparer.
-        if (keepsType && value is IEnumerable items)
-        {
-            var collection = Items.Like(stored) ?? Items.New(field.FieldType, value);
-            if (collection is not null && Items.TryFill(collection, items))
-                value = collection;
-        }
-        if (value is null || field.FieldType.IsInstanceOfType(value))
-            field.SetValue(target, value);
-    }
 }

@@ -4,18 +4,22 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Collections.Specialized;
 using System.Diagnostics;
+using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Akka.Util;
+using AkkaBytes = Akka.IO.ByteString;
+using ProtobufBytes = Google.Protobuf.ByteString;
 
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// The content of one of .NET's types whose properties only describe it, such as the length of a <c>Memory</c>.
+/// The content of an object whose JSON only describes it, such as the length of a <c>Memory</c>.
 /// </summary>
 internal sealed record StandIn(Type Content, Func<object, object> Take, Func<object, object> Create);
 
 /// <summary>
-/// The types of .NET that Akka's JSON writes and reads without an error, but not with their content. Thread-safe.
+/// The types of .NET, Akka and Protobuf whose content no constructor can get from their JSON. Thread-safe.
 /// </summary>
 internal static class StandIns
 {
@@ -37,6 +41,16 @@ internal static class StandIns
             return Define((ActivityTraceId id) => id.ToHexString(), TraceOf);
         if (own == typeof(ActivitySpanId))
             return Define((ActivitySpanId id) => id.ToHexString(), SpanOf);
+        if (own == typeof(BitArray))
+            return Define((BitArray bits) => bits.Cast<bool>().ToArray(), bits => new BitArray(bits));
+        if (own == typeof(AkkaBytes))
+            return Define((AkkaBytes bytes) => bytes.ToArray(), bytes => AkkaBytes.FromBytes(bytes));
+        if (own == typeof(ProtobufBytes))
+            return Define((ProtobufBytes bytes) => bytes.ToByteArray(), bytes => ProtobufBytes.CopyFrom(bytes));
+        if (own.IsSubclassOf(typeof(Encoding)) && PlainCode.IsOfDotNet(own))
+            return Define<Encoding, (int, bool, string?, string?)>(Describe, EncodingOf);
+        if (own.IsSubclassOf(typeof(StringComparer)) && PlainCode.IsOfDotNet(own))
+            return Define<StringComparer, (string?, CompareOptions)>(Describe, ComparerOf);
         return GenericOf(own)?.StandInFor(own);
     });
 
@@ -65,6 +79,46 @@ internal static class StandIns
         return named;
     }
 
+    // An encoding without a replacement for invalid input throws.
+    private static (int CodePage, bool HasMark, string? InBytes, string? InText) Describe(Encoding encoding) => (
+        encoding.CodePage,
+        !encoding.Preamble.IsEmpty,
+        (encoding.EncoderFallback as EncoderReplacementFallback)?.DefaultString,
+        (encoding.DecoderFallback as DecoderReplacementFallback)?.DefaultString);
+
+    private static Encoding EncodingOf((int CodePage, bool HasMark, string? InBytes, string? InText) sent)
+    {
+        var usual = Encoding.GetEncoding(sent.CodePage);
+        var isStrict = sent.InText is null;
+        var isBigEndian = usual.WebName.EndsWith("BE", StringComparison.OrdinalIgnoreCase);
+        Encoding[] candidates =
+        [
+            usual,
+            new UTF8Encoding(sent.HasMark, isStrict),
+            new UnicodeEncoding(isBigEndian, sent.HasMark, isStrict),
+            new UTF32Encoding(isBigEndian, sent.HasMark, isStrict),
+        ];
+        return Array.Find(candidates, candidate => Describe(candidate) == sent) ?? Encoding.GetEncoding(
+            sent.CodePage,
+            sent.InBytes is null ? EncoderFallback.ExceptionFallback : new EncoderReplacementFallback(sent.InBytes),
+            sent.InText is null ? DecoderFallback.ExceptionFallback : new DecoderReplacementFallback(sent.InText));
+    }
+
+    private static (string? Culture, CompareOptions Options) Describe(StringComparer comparer)
+    {
+        if (StringComparer.IsWellKnownCultureAwareComparer(comparer, out var culture, out var options))
+            return (culture.Name, options);
+        StringComparer.IsWellKnownOrdinalComparer(comparer, out var ignoresCase);
+        return (null, ignoresCase ? CompareOptions.OrdinalIgnoreCase : CompareOptions.Ordinal);
+    }
+
+    private static StringComparer ComparerOf((string? Culture, CompareOptions Options) sent) => sent switch
+    {
+        (null, CompareOptions.OrdinalIgnoreCase) => StringComparer.OrdinalIgnoreCase,
+        (null, _) => StringComparer.Ordinal,
+        _ => StringComparer.Create(new CultureInfo(sent.Culture), sent.Options),
+    };
+
     // .NET refuses the text of the default.
     private static ActivityTraceId TraceOf(string digits) => IsZero(digits) ? default : ActivityTraceId.CreateFromString(digits);
 
@@ -74,7 +128,8 @@ internal static class StandIns
 
     private static Generic? GenericOf(Type type)
     {
-        if (!PlainCode.IsOfDotNet(type) || type.GenericTypeArguments is not { Length: 1 or 2 } parts)
+        var isOfLibrary = PlainCode.IsOfDotNet(type) || ActorInternals.IsOfAkka(type);
+        if (!isOfLibrary || type.GenericTypeArguments is not { Length: 1 or 2 } parts)
             return null;
         var definition = parts.Length == 1 ? typeof(Generic<>) : typeof(Generic<,>);
         return (Generic?)Activator.CreateInstance(definition.MakeGenericType(parts));
@@ -91,13 +146,26 @@ internal static class StandIns
         public abstract Func<IEnumerable, object>? CreatorFor(Type type);
     }
 
-    private sealed class Generic<T, TPriority> : Generic
+    private sealed class Generic<T1, T2> : Generic
     {
-        public override StandIn? StandInFor(Type type) => type != typeof(PriorityQueue<T, TPriority>) ? null : Define(
-            (PriorityQueue<T, TPriority> queue) => queue.UnorderedItems.ToArray(),
-            items => new PriorityQueue<T, TPriority>(items));
+        public override StandIn? StandInFor(Type type)
+        {
+            if (type == typeof(PriorityQueue<T1, T2>))
+                return Define<PriorityQueue<T1, T2>, (T1, T2)[]>(queue => [.. queue.UnorderedItems], items => new(items));
+            if (type.IsAssignableTo(typeof(ILookup<T1, T2>)))
+                return Define((ILookup<T1, T2> lookup) => lookup.Select(Take).ToArray(), LookupOf);
+            if (type.IsAssignableTo(typeof(IGrouping<T1, T2>)))
+                return Define<IGrouping<T1, T2>, (T1, T2[])>(Take, group => LookupOf([group]).Single());
+            return null;
+        }
 
         public override Func<IEnumerable, object>? CreatorFor(Type type) => null;
+
+        private static (T1 Key, T2[] Items) Take(IGrouping<T1, T2> group) => (group.Key, [.. group]);
+
+        private static ILookup<T1, T2> LookupOf((T1 Key, T2[] Items)[] groups) => groups
+            .SelectMany(group => group.Items, (group, item) => (group.Key, Item: item))
+            .ToLookup(pair => pair.Key, pair => pair.Item, KeyComparers.EqualityFor([.. groups.Select(group => group.Key)]));
     }
 
     private sealed class Generic<T> : Generic
@@ -112,6 +180,8 @@ internal static class StandIns
                 return Define((ReadOnlySequence<T> sequence) => sequence.ToArray(), items => new ReadOnlySequence<T>(items));
             if (type == typeof(Lazy<T>))
                 return Define((Lazy<T> lazy) => new[] { lazy.Value }, items => new Lazy<T>(items[0]));
+            if (type == typeof(Try<T>))
+                return Define<Try<T>, (T[], Exception?)>(Take, TryOf);
             return null;
         }
 
@@ -127,5 +197,11 @@ internal static class StandIns
                 return items => ImmutableStack.CreateRange(items.Cast<T>().Reverse());
             return null;
         }
+
+        private static (T[] Success, Exception? Failure) Take(Try<T> result) =>
+            result.IsSuccess ? ([result.Success.Value], null) : ([], result.Failure.GetOrElse(null!));
+
+        private static Try<T> TryOf((T[] Success, Exception? Failure) sent) =>
+            sent.Success is [var success] ? new Try<T>(success) : new Try<T>(sent.Failure!);
     }
 }

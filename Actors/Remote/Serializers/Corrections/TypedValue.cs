@@ -56,6 +56,8 @@ internal sealed class TypedValueBinder(ISerializationBinder others) : ISerializa
 {
     public Type BindToType(string? assemblyName, string typeName)
     {
+        if (typeName is [MarkedType.StandIn or MarkedType.Early, ..])
+            return new MarkedType(others.BindToType(assemblyName, typeName[1..]), typeName[0]);
         if (typeName is not [TypedValue.Plain or TypedValue.Converted, ..])
             return others.BindToType(assemblyName, typeName);
         var wrapper = typeName[0] == TypedValue.Plain ? typeof(TypedValue<>) : typeof(ConvertedValue<>);
