@@ -97,6 +97,8 @@ internal sealed class InboundPart
 
     private ReadOnlySpan<byte> Container => Bytes.AsSpan(0, Bytes.AsSpan().LastIndexOf((byte)'/') + 1);
 
+    private bool HasDirectReader => _details is { Reader: not null } or { Parser: not null };
+
     private Details More => _details ??= new();
 
     /// <summary>The last result of <see cref="Actor"/>, unless it has stopped or was collected.</summary>
@@ -116,7 +118,7 @@ internal sealed class InboundPart
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool NeedsTurn(SerializerRule rule, bool isControl)
     {
-        var isReadDirectly = IsBytes ? _isReaderChecked : Reader is not null;
+        var isReadDirectly = IsBytes ? _isReaderChecked : HasDirectReader;
         return !isReadDirectly && AskRule(rule, isControl);
     }
 
