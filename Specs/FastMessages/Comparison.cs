@@ -171,6 +171,7 @@ internal sealed class Comparison
 
             // Messages from other nodes need hash codes that nobody can predict.
             IEqualityComparer => null,
+            IComparer<int> order => order.Compare(1, 2) < 0 ? "1 < 2" : "1 > 2",
             var other => other,
         };
 

@@ -91,8 +91,6 @@ internal static class PackedMembers
         // The sender may have set such a member later. MemoryPack only gives its value to the constructor.
         if (Array.Find(passed, CanSet) is { } changed && !OnlyStores(constructor!))
             throw new UnfitTypeException($"the constructor of {type} may change a member such as {changed.Name}");
-        if (PlainContracts.ChangedIn(type) is [var other, ..])
-            throw new UnfitTypeException($"a constructor or setter of {type} may change {other.Contract.UnderlyingName}");
         var arriving = written.Where(CanSet).Concat(passed);
         if (HiddenState.Find(type, [.. arriving, .. PlainContracts.IgnoredOf(type)]) is { } hidden)
             throw new UnfitTypeException($"{type} would lose its field {hidden.Name}, which MemoryPack leaves out");
@@ -100,6 +98,8 @@ internal static class PackedMembers
             throw new UnfitTypeException($"{type}.{formatted.Name} has a formatter of its own for MemoryPack");
         if (!written.GroupBy(member => member.DeclaringType).All(HasKnownOrder))
             throw new UnfitTypeException($"the order of the fields and properties of {type} is unknown; use [MemoryPackOrder]");
+        if (PlainContracts.ChangedIn(type) is [var other, ..])
+            throw new UnfitTypeException($"a constructor or setter of {type} may change {other.Contract.UnderlyingName}");
     }
 
     private static MemberInfo? FirstMissing(IEnumerable<MemberInfo> members, MemberInfo[] among) =>

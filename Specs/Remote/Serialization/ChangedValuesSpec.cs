@@ -71,7 +71,7 @@ public sealed class ChangedValuesSpec(DefaultFormatSpec.Shared shared) : Copying
     [Fact]
     public void A_descending_set_stays_one() => Check(
         new SortedSet<int>([1, 3], Comparer<int>.Create((a, b) => b - a)),
-        copy => Assert.Equal([3, 2, 1], new SortedSet<int>(copy.Append(2), copy.Comparer)));
+        copy => Assert.Equal([3, 2, 1], new SortedSet<int>(copy.Append(2), copy.Comparer).ToArray()));
 
     [Fact]
     public void Items_that_only_the_comparer_tells_apart_stay_apart()

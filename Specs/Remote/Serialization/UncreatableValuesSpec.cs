@@ -71,6 +71,10 @@ public sealed class UncreatableValuesSpec(DefaultFormatSpec.Shared shared) : Cop
     }
 
     [Fact]
+    public void An_exception_that_does_not_write_its_fields_keeps_its_properties() =>
+        CheckValue(new MarkedException(5), copy => Assert.Equal(5, copy.Code));
+
+    [Fact]
     public void Dictionaries_with_compound_keys_arrive()
     {
         var byTuple = new Dictionary<(int, string), Options> { [(0, "a")] = new() { SendsMail = false } };
@@ -140,7 +144,10 @@ public sealed class UncreatableValuesSpec(DefaultFormatSpec.Shared shared) : Cop
     public sealed class DescribingException(Line line) : Exception($"{line.Article} is sold out");
 
     [Serializable]
-    public sealed class MarkedException(int code) : Exception($"Code {code}");
+    public sealed class MarkedException(int code) : Exception("Failed")
+    {
+        public int Code => code;
+    }
 
     public sealed class CodedException : Exception
     {

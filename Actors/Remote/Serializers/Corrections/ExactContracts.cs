@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Runtime.Serialization;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 
@@ -164,8 +165,16 @@ internal sealed class ExactContracts(IContractResolver originals, ExactReader re
         else if (contract is JsonArrayContract or JsonDictionaryContract)
             RestoreItems(contract);
         else if (contract is JsonISerializableContract fields && type.IsAssignableTo(typeof(Exception)))
-            fields.ISerializableCreator ??= arguments => ExactCreator.CreateException(type, arguments);
+            RestoreException(fields);
         return contract;
+    }
+
+    private void RestoreException(JsonISerializableContract contract)
+    {
+        var create = contract.ISerializableCreator
+            ?? (arguments => ExactCreator.CreateException(contract.UnderlyingType, arguments));
+        contract.ISerializableCreator = arguments =>
+            ExceptionProperties.Restore(create(arguments), (SerializationInfo)arguments[0]!, reader);
     }
 
     private void RestoreMembers(JsonObjectContract contract, JsonObjectContract original)

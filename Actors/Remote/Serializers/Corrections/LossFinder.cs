@@ -227,6 +227,24 @@ internal sealed class LossFinder
             else
                 CheckConverted(part);
         }
+        if (value is Exception exception && ExceptionProperties.Of(exception) is { Count: > 0 } own)
+            AddProperties(json, own);
+    }
+
+    private void AddProperties(JsonElement json, Dictionary<string, object?> properties)
+    {
+        string exact;
+        try
+        {
+            // Inside an exception, Newtonsoft would parse them without their types.
+            exact = Convert.ToBase64String(WriteExact(properties, new(typeof(object)), isAlone: true));
+        }
+        catch (JsonSerializationException)
+        {
+            // They are no members of the contract, so they must not cost the message.
+            return;
+        }
+        _text.Insert(_text.EndOf(json) - 1, $",\"{ExactContracts.ContentName}\":\"{exact}\"");
     }
 
     private void CheckSurrogate(JsonElement json, ISurrogated value, Place place)
