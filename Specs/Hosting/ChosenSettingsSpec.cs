@@ -33,6 +33,22 @@ public sealed class ChosenSettingsSpec
         Assert.Equal(("shop", true, Compression.Lz4), (inForce.ClusterId, inForce.Traces, inForce.Compression));
     }
 
+    [Fact]
+    public void A_copy_of_the_reference_later_in_the_same_text_overwrites_no_protection()
+    {
+        const string Own = """
+            actor-udp.tls { secret-file = s, mode = use, enabled = on, trusted-ca = ca, peer-names = [shop] }
+            actor-udp.tls { certificate.path = p, certificate.thumbprint = a1, validate-certificate-hostname = on }
+
+            """;
+
+        var inForce = ConfigurationFactory.ParseString(Own + ReferenceText.Value).GetConfig("actor-udp.tls");
+
+        var chosen = ConfigurationFactory.ParseString(Own).GetConfig("actor-udp.tls");
+        foreach (var key in ProtectionKeys.All.Select(name => name["tls.".Length..]).Append("validate-certificate-hostname"))
+            Assert.Equal(chosen.GetValue(key).ToString(), inForce.GetValue(key).ToString());
+    }
+
     [Theory]
     [InlineData("actor-udp.tls { secret-file = \"\", mode = auto }")]
     [InlineData(null)]
@@ -44,7 +60,7 @@ public sealed class ChosenSettingsSpec
         var error = await Assert.ThrowsAsync<ConfigurationException>(() => HostedNode.Start(akka => akka
             .WithRemoting("127.0.0.1", Ports.Reserve())
             .WithActorUdp(options => options.TlsSecretFile = folder["secret"])
-            .AddHocon(hocon ?? ReferenceText.Value, HoconAddMode.Prepend)));
+            .AddHocon(hocon ?? ReferenceText.WithAllKeys, HoconAddMode.Prepend)));
 
         Assert.StartsWith("actor-udp.tls.secret-file: is set, but a source with a higher priority hides it", error.Message,
             StringComparison.Ordinal);

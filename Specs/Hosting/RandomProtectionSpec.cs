@@ -196,7 +196,7 @@ public sealed class RandomProtectionSpec : IDisposable
     {
         (string Name, Config Config)[] mistakes =
         [
-            ("a copy of akka.hocon", ReferenceText.Value),
+            ("a copy of akka.hocon", random.Next(2) == 0 ? ReferenceText.Value : ReferenceText.WithAllKeys),
             ("DefaultConfig()", UdpSettings.DefaultConfig()),
             ("a part of akka.hocon", "actor-udp.tls { secret-file = \"\", mode = auto, enabled = auto, peer-names = [] }"),
             ("empty texts in code", new UdpSettings { TlsSecretFile = "", TlsCertificatePath = "", TlsPeerNames = [] }.ToConfig()),

@@ -14,13 +14,14 @@ internal static class ReferenceFile
     /// <summary>The sections within <c>actor-udp</c>.</summary>
     public static IReadOnlySet<string> Sections => Table.Sections;
 
-    /// <summary>The file as it is written.</summary>
+    /// <summary>The file as it is written, including the keys that a copy of it must not set.</summary>
     public static Config Parse()
     {
         // Most of the file consists of comments, which Akka's parser skips slowly.
         using StreamReader reader = new(typeof(ReferenceFile).Assembly.GetManifestResourceStream(Resource)!);
         var lines = reader.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries);
-        return ConfigurationFactory.ParseString(string.Join('\n', lines.Where(line => !line.StartsWith('#'))));
+        var keys = lines.Where(line => !line.StartsWith('#')).Select(line => line.TrimStart('/'));
+        return ConfigurationFactory.ParseString(string.Join('\n', keys));
     }
 
     /// <summary>Whether the values of a layer of a configuration are a copy of the file, which may have been edited.</summary>

@@ -152,6 +152,8 @@ public sealed class ReferenceConfigurationSpec
     {
         using var stream = typeof(UdpSettings).Assembly.GetManifestResourceStream("ActorUdp.akka.hocon")!;
         using StreamReader reader = new(stream);
-        return reader.ReadToEnd();
+
+        // The keys that ask for protection are comments for a copy, but not for ActorUdp.
+        return reader.ReadToEnd().Replace("  // ", "  ", StringComparison.Ordinal);
     }
 }

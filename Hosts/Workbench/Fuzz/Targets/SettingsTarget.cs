@@ -13,7 +13,7 @@ internal static class SettingsTarget
 {
     // All keys and sections of the reference configuration, and a key that doesn't exist.
     private static readonly string[] _keys =
-        ["no-such-key", .. KeysOf(ConfigurationFactory.FromResource<UdpTransport>("ActorUdp.akka.hocon").GetValue("actor-udp"))];
+        ["no-such-key", .. KeysOf(ReferenceFile.Parse().GetValue("actor-udp"))];
 
     private static readonly string[] _values =
     [
