@@ -60,7 +60,7 @@ internal sealed record Problem(NodeProblemKind Kind, string Text, bool IsBad, Pr
         NodeProblemKind.NodeBusy => "a-node-stalls",
         NodeProblemKind.NodeMissing => "a-node-isnt-reachable",
         NodeProblemKind.BatchesLost => "the-network-drops-batches",
-        NodeProblemKind.UdpLimited => "the-network-limits-udp",
+        NodeProblemKind.UdpLimited => "the-link-is-full",
         NodeProblemKind.MessagesDiscarded => "messages-are-lost",
         NodeProblemKind.ActorsFail or NodeProblemKind.RequestsFail => "actors-keep-failing",
         NodeProblemKind.RequestsUnanswered => "an-ask-gets-no-answer",

@@ -18,8 +18,8 @@ public sealed class FullSendBufferSpec
         var senders = new SendBuffers();
         var receivers = new SendBuffers();
 
-        // Only large datagrams refer to channel data.
-        var settings = $"batch-io = {batchIo}, datagram-size = 8000";
+        // Only large datagrams refer to channel data. A try of TCP would take over those that wait.
+        var settings = $"batch-io = {batchIo}, datagram-size = 8000, path = udp";
         await using var a = Node.Start("a", new FaultyNetwork { Socket = inner => new FullSocket(inner, senders) }, settings);
         await using var b = Node.Start("b", new FaultyNetwork { Socket = inner => new FullSocket(inner, receivers) }, settings);
         var inbox = b.Named("inbox");

@@ -164,12 +164,15 @@ internal sealed class PeerReceiver(
 
     private void Transmit(InboundConnection connection, MonotonicNanos now)
     {
-        // What waits for one path must not keep the peer from taking another one. It asks again for what it misses.
-        if (connection.IsChallengeDue || _heldBack?.Path.Equals(_link.Path) == false)
-            _heldBack = null;
-        if (_heldBack is { } earlier)
-            Send(earlier.Datagram, earlier.Path);
         var buffer = Buffer();
+
+        // What waits for one path must not keep the peer from taking another one. It asks again for what it misses.
+        var earlier = _heldBack;
+        if (connection.IsChallengeDue)
+            Send(buffer.AsSpan(0, connection.PollTransmit(buffer, now)), (ArrivalPath)connection.Destination!);
+        _heldBack = null;
+        if (earlier is var (datagram, path) && path.Equals(_link.Path))
+            Send(datagram, path);
         while (_heldBack is null && connection.PollTransmit(buffer, now) is > 0 and var length)
             Send(buffer.AsSpan(0, length), (ArrivalPath)connection.Destination!);
     }
