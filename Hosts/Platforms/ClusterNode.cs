@@ -12,7 +12,7 @@ internal sealed class ClusterNode : ExtensionIdProvider<ClusterNode>, IExtension
 {
     public static async Task<int> RunAsync()
     {
-        MemberEvents.Tell("System", RuntimeInformation.RuntimeIdentifier);
+        MemberEvents.Tell("System", PlatformName());
         await MemberNode.CreateVerb<ClusterNode>().Parse([]).InvokeAsync();
 
         // Like a crash. Under an emulator, the parent may only know the process of the emulator.
@@ -29,5 +29,13 @@ internal sealed class ClusterNode : ExtensionIdProvider<ClusterNode>, IExtension
                 MemberEvents.Tell("Ended", $"{peer.Address}");
         });
         return this;
+    }
+
+    private static string PlatformName()
+    {
+        // gVisor always claims to be this kernel.
+        var kernel = File.Exists("/proc/version") ? File.ReadAllText("/proc/version") : "";
+        var name = kernel.Contains("Sun Jan 10 15:06:54 PST 2016", StringComparison.Ordinal) ? "gvisor" : kernel;
+        return $"{RuntimeInformation.RuntimeIdentifier} on {name}";
     }
 }

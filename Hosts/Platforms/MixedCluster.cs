@@ -8,14 +8,15 @@ using static ActorUdp.Cli.Clusters.ProcessCluster;
 namespace ActorUdp.Platforms;
 
 /// <summary>Runs nodes of another system in one cluster with a node of this one.</summary>
-/// <param name="platform">The runtime identifier of the other system.</param>
+/// <param name="platform">The name of the other system. Its nodes confirm that with their runtime identifier or kernel.</param>
 /// <param name="command">Starts this program there.</param>
 internal sealed class MixedCluster(string platform, string[] command)
 {
     // An emulated process pauses for seconds while it compiles.
     private static readonly MemberOptions _options = new(Service: new([Traffic.Queries], Entities: 30, Shards: 30), Settings: """
         akka { loglevel = WARNING, extensions = ["ActorUdp.Platforms.ClusterNode, ActorUdp.Platforms"] }
-        akka { logger-startup-timeout = 60 s, remote.dot-netty.tcp.connection-timeout = 60 s }
+        akka { logger-startup-timeout = 60 s, actor.creation-timeout = 60 s }
+        akka.remote { startup-timeout = 60 s, dot-netty.tcp.connection-timeout = 60 s }
         akka.cluster {
           seed-node-timeout = 60 s
           retry-unsuccessful-join-after = 60 s
@@ -24,9 +25,13 @@ internal sealed class MixedCluster(string platform, string[] command)
         }
         """);
 
+    /// <summary>The addresses of both systems, if the other one is a virtual machine. That only runs one node.</summary>
+    public (string Own, string Other)? Machines { get; init; }
+
     public Task<int> CheckUdpAsync() => RunAsync("the cluster", async cluster =>
     {
-        Member own = AddOwn(cluster), first = AddEmulated(cluster, "first"), second = AddEmulated(cluster, "second");
+        Member own = AddOwn(cluster), first = AddEmulated(cluster, "first");
+        var second = Machines is null ? AddEmulated(cluster, "second") : AddOwn(cluster, "second");
         await cluster.StartAsync(own, first, second);
         await first.SeesAsync("System", platform);
         await cluster.AllDoAsync("regions", ("count", 3));
@@ -34,7 +39,7 @@ internal sealed class MixedCluster(string platform, string[] command)
         Require(places.Length == 1, $"the nodes get different answers: {string.Concat(places)}");
         Report($"{_options.Service!.Entities} entities answer at each of 3 nodes");
         await AllUseUdpAsync(own, first, second);
-        Report($"{await SendLargeAsync(first, second)} between its nodes");
+        Report($"{await SendLargeAsync(first, second)} {(Machines is null ? "between its nodes" : "from its node")}");
         Report($"{await SendLargeAsync(own, first)} from the Linux node");
 
         // Its closed port causes ICMP errors, which each system reports in its own way.
@@ -59,7 +64,7 @@ internal sealed class MixedCluster(string platform, string[] command)
         await File.WriteAllLinesAsync(file, [old, next]);
         cluster.Options = new(Settings: $$"""
             {{_options.Settings}}
-            akka { loglevel = INFO, remote.startup-timeout = 60 s }
+            akka.loglevel = INFO
             actor-udp { path = tcp, handshake-timeout = 30 s, tls { refresh-interval = 500 ms, secret-file = "{{file}}" } }
             """);
         Member own = AddOwn(cluster), other = AddEmulated(cluster, platform);
@@ -90,10 +95,12 @@ internal sealed class MixedCluster(string platform, string[] command)
     private void Report(string line) => Console.WriteLine($"{platform}: {line}");
 
     private Member AddEmulated(ProcessCluster cluster, string name) =>
-        cluster.Add(name, program: new ProcessStartInfo(command[0], [.. command[1..], "node"]));
+        cluster.Add(name, At(Machines?.Other), new ProcessStartInfo(command[0], [.. command[1..], "node"]));
 
-    private static Member AddOwn(ProcessCluster cluster) =>
-        cluster.Add("the Linux node", program: NodeProcess.ProgramOf<ClusterNode>("node"));
+    private Member AddOwn(ProcessCluster cluster, string name = "the Linux node") =>
+        cluster.Add(name, At(Machines?.Own), NodeProcess.ProgramOf<ClusterNode>("node"));
+
+    private static Func<MemberOptions, MemberOptions> At(string? host) => options => options with { Host = host ?? options.Host };
 
     private static async Task<string> SendLargeAsync(Member from, Member to)
     {
