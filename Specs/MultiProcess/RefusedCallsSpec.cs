@@ -48,7 +48,8 @@ public sealed class RefusedCallsSpec
             akka { loglevel = INFO, cluster.failure-detector.acceptable-heartbeat-pause = 30 s }
             actor-udp.fast-failover = on
             """;
-        using var cluster = new ProcessCluster(new(Settings: Settings) { Limit = ControlledNode.Patience }, CancellationToken.None);
+        using var cluster = new ProcessCluster(
+            new(Settings: Settings) { Limit = ControlledNode.Patience }, CancellationToken.None);
         var log = $"{cluster.FolderFor("confined")}/log";
         var other = cluster.Add();
         var confined = cluster.Add(program: Seccomp.Apply(MemberNode.Program(), faults.Select(fault => _faults[fault]), log));

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace ActorUdp.Specs.MultiProcess.Support;
 
-/// <summary>Starts programs whose system calls fail, as with a container's profile. See seccomp(2). It needs no privilege.</summary>
+/// <summary>Starts programs whose system calls fail, as with a container's profile. See seccomp(2).</summary>
 internal static class Seccomp
 {
     private const string Perl = "/usr/bin/perl";
