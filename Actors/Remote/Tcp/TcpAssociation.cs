@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Threading.Channels;
 using ActorUdp.Security;
@@ -89,7 +88,8 @@ internal sealed class TcpAssociation(
             var akka = await ReadHandlerSource.Task.ConfigureAwait(false);
             if (first is not null)
                 akka.Notify(new InboundPayload(first));
-            while (await ReadAsync(akka).ConfigureAwait(false))
+            Action<ByteString> deliver = payload => Deliver(akka, payload);
+            while (await FrameReader.ReadAsync(Stream, owner.Settings.Frames, deliver, IsPause).ConfigureAwait(false))
                 await RepeatHandshakeAsync().ConfigureAwait(false);
         }
         catch (InvalidDataException e)
@@ -114,33 +114,10 @@ internal sealed class TcpAssociation(
             throw new OperationCanceledException();
     }
 
-    /// <returns>True if the peer has paused for a handshake, false if it has closed the connection.</returns>
-    private async Task<bool> ReadAsync(IHandleEventListener akka)
+    private void Deliver(IHandleEventListener akka, ByteString payload)
     {
-        var reader = PipeReader.Create(Stream, new(bufferSize: BatchSize, leaveOpen: true, useZeroByteReads: true));
-        try
-        {
-            ReadResult result;
-            do
-            {
-                result = await reader.ReadAsync().ConfigureAwait(false);
-                var bytes = result.Buffer;
-                while (owner.Settings.Frames.TryRead(ref bytes, out var length, out var payload))
-                {
-                    if (payload is null && IsPause(length))
-                        return true;
-                    if (payload is { IsEmpty: false } && !_isClosing)
-                        akka.Notify(new InboundPayload(payload));
-                }
-                reader.AdvanceTo(bytes.Start, bytes.End);
-            }
-            while (!result.IsCompleted);
-            return false;
-        }
-        finally
-        {
-            await reader.CompleteAsync().ConfigureAwait(false);
-        }
+        if (!_isClosing)
+            akka.Notify(new InboundPayload(payload));
     }
 
     /// <summary>The dialer pauses first, and begins the handshake when the listener has paused, too.</summary>

@@ -11,7 +11,7 @@ namespace ActorUdp.Remote.Tcp;
 internal sealed class TrainConnection : AssociationHandle, IHandleEventListener, ITrainCarrier
 {
     private readonly AssociationHandle _inner;
-    private readonly AkkaSocket _socket;
+    private readonly ITrainSocket _socket;
     private readonly long _maximumFrame;
     private readonly Address? _dialed;
     private readonly Lock _ending = new();
@@ -31,7 +31,7 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
     /// <param name="socket">Sends and gets the datagrams.</param>
     /// <param name="maximumFrame">The largest frame that this node reads.</param>
     /// <param name="dialed">The address that this node has dialed. Null: it has accepted the connection.</param>
-    public TrainConnection(AssociationHandle inner, AkkaSocket socket, long maximumFrame, Address? dialed)
+    public TrainConnection(AssociationHandle inner, ITrainSocket socket, long maximumFrame, Address? dialed)
         : base(inner.LocalAddress, inner.RemoteAddress)
     {
         _inner = inner;

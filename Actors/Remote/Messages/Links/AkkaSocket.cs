@@ -10,7 +10,7 @@ namespace ActorUdp.Remote.Messages;
 /// <see cref="ITrainCarrier"/>, and otherwise as messages between the supervisors of both transports. Loss recovery and congestion
 /// control work as over UDP, so a connection can change its path at any time. Sending is thread-safe.
 /// </summary>
-internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSocket
+internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSocket, ITrainSocket
 {
     public const string Supervisor = "actor-udp";
 
@@ -63,9 +63,6 @@ internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSoc
         _router.OnBatchEnd();
     }
 
-    /// <summary>Returns where a thread passes on the datagrams of a node. Null: this node takes none, or hasn't started. Any thread.</summary>
-    /// <param name="node">The address that the node claims.</param>
-    /// <param name="carrier">The connection on which its datagrams arrive.</param>
     public (IDatagramHandler Router, ActorAddress Source)? TryRoute(Address node, ITrainCarrier carrier)
     {
         if (_local.Core is not { Supervisor: not Nobody } core || !_local.AllowsTcp)
@@ -89,11 +86,21 @@ internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSoc
                 return SocketError.MessageSize;
             Sent++;
             if (Carriers.TryWrite(rest, first.Length, (ActorAddress)to))
+            {
                 sent += rest.Length;
-            else if (akka.TrySend(new Datagram(first.ToArray()), _local.Core.Supervisor, supervisor))
-                sent += first.Length;
-            else
+                continue;
+            }
+
+            // The answer is lost with its connection. A message would make Akka dial a node that may have no open port.
+            // Until that dial fails, Akka wouldn't read the node's next connection.
+            if (Carriers.IsAnswer((ActorAddress)to))
+            {
+                sent = train.Length;
+                break;
+            }
+            if (!akka.TrySend(new Datagram(first.ToArray()), _local.Core.Supervisor, supervisor))
                 return SocketError.NetworkDown;
+            sent += first.Length;
         }
         return SocketError.Success;
     }

@@ -16,6 +16,17 @@ internal interface ITrainCarrier
     bool TryWrite(ReadOnlySpan<byte> train, int segment);
 }
 
+/// <summary>The node, as an <see cref="ITrainCarrier"/> sees it. Thread-safe.</summary>
+internal interface ITrainSocket
+{
+    TrainCarriers Carriers { get; }
+
+    /// <summary>Returns where a thread passes on the datagrams of a node. Null: this node takes none, or hasn't started.</summary>
+    /// <param name="node">The address that the node claims.</param>
+    /// <param name="carrier">The connection on which its datagrams arrive.</param>
+    (IDatagramHandler Router, ActorAddress Source)? TryRoute(Address node, ITrainCarrier carrier);
+}
+
 /// <summary>
 /// Knows the connection that carries the datagrams for each node: the one on which Akka itself writes to it. So Akka's rules still
 /// decide which connection counts. Only answers return on the connection on which the datagrams have arrived, because Akka
@@ -47,6 +58,9 @@ internal sealed class TrainCarriers
         Interlocked.Add(ref _carried, train.Length);
         return true;
     }
+
+    /// <summary>Whether datagrams to this very object are answers to trains.</summary>
+    public bool IsAnswer(ActorAddress to) => _arrivals.TryGetValue(to, out _);
 
     /// <summary>Datagrams arrive on a connection. What is sent to this very object is an answer to them.</summary>
     public void OnArrival(ActorAddress source, ITrainCarrier carrier) => _arrivals.Add(source, carrier);

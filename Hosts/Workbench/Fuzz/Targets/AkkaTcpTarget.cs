@@ -4,16 +4,17 @@ using ActorUdp.Configuration;
 using ActorUdp.Remote.Settings;
 using ActorUdp.Remote.Tcp;
 using ActorUdp.Security;
+using ActorUdp.Workbench.Fuzz.Datagrams;
 using ActorUdp.Workbench.Fuzz.Engine;
 
 namespace ActorUdp.Workbench.Fuzz.Targets;
 
-/// <summary>What a dialer sends to the TCP port of a node with a mode. The TLS library itself isn't a part of it.</summary>
+/// <summary>What a dialer first sends to a node's TCP port, with or without a mode. The TLS library isn't a part of it.</summary>
 internal static class AkkaTcpTarget
 {
     private static readonly ClassicFrames _frames = new(Maximum: 300, IsBigEndian: false);
     private static readonly PeerAddress _source = new("127.0.0.1", 1);
-    private static readonly Lazy<TlsContext[]> _nodes = new(() => [NewNode(TlsMode.Accept), NewNode(TlsMode.Require)]);
+    private static readonly Lazy<TlsContext?[]> _nodes = new(() => [null, NewNode(TlsMode.Accept), NewNode(TlsMode.Require)]);
 
     public static FuzzTarget Target { get; } = new("akka-tcp", Generate, Run, AllocationBound: 256 << 10);
 
@@ -29,13 +30,7 @@ internal static class AkkaTcpTarget
         var parts = Enumerable.Range(0, random.Between(1, 5)).Select(_ => random.Bytes(random.Next(120)));
         if (random.OneIn(4))
             return [.. parts.SelectMany(part => (byte[])[0x16, 3, 1, 0, (byte)part.Length, .. part])];
-        byte[] origin = [.. Field(0x0A, "shop"u8), .. Field(0x12, random.Text(["a", "[::1]", "a\nb", ""])), 0x18, random.Byte()];
-        if (random.OneIn(8))
-            origin = [.. Field(0x0A, "seed-check"u8), .. Field(0x12, random.Bytes(random.Next(20))), 0x18, 1];
-        var associate = Field(0x12, [8, 1, .. Field(0x12, Field(0x0A, origin))]);
-        return [.. parts.Prepend(associate).SelectMany(part => _frames.Of(part))];
-
-        static byte[] Field(byte tag, ReadOnlySpan<byte> content) => [tag, (byte)content.Length, .. content];
+        return [.. parts.Prepend(FirstFrameForge.Next(random)).SelectMany(part => _frames.Of(part))];
     }
 
     // All streams complete at once.
@@ -68,13 +63,12 @@ internal static class AkkaTcpTarget
     {
         foreach (var node in _nodes.Value)
         {
-            using var stream = new MemoryStream();
-            await stream.WriteAsync(input);
-            stream.Position = 0;
+            using var stream = new PiecewiseStream(input, piece: 7);
             var (first, _, refusal, _, _) =
                 await TcpGreeting.ReadAsync(stream, _source, node, _frames, core: null, CancellationToken.None);
             trail.Count(first is not null ? "Admitted" : refusal is not null ? "Refused" : "Ended");
-            Must.Hold(first is null || node.Node.AcceptsPlain, "require admits nobody without TLS");
+            Must.Hold(first is null || node?.Node.AcceptsPlain != false, "require admits nobody without TLS");
+            Must.BeAtMost(stream.Written, 32, "a dialer that isn't admitted gets no long reply");
             Must.Hold(refusal?.Text.Any(char.IsControl) != true, "a refusal is one line");
         }
         var (bytes, written) = (new ReadOnlySequence<byte>(input), new ArrayBufferWriter<byte>());
