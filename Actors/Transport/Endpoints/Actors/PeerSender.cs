@@ -152,7 +152,10 @@ internal sealed class PeerSender : EndpointActor, ISender
             connection.Hurry();
         var carrier = _socket.Carrier;
         connection.IsMuted = !_socket.Prepare(connection, now);
-        if (_train.IsHeldBack && !ReferenceEquals(carrier, _socket.Carrier))
+
+        // A handshake counts as moving until its next Hello, so no train may hold that back.
+        var isInTheWay = !ReferenceEquals(carrier, _socket.Carrier) || connection.IsHandshakeMoving(now);
+        if (_train.IsHeldBack && isInTheWay)
             _train.Clear();
 
         // A Retry also shows that the address has received a Hello.
