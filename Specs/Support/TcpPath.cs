@@ -10,6 +10,9 @@ public static class TcpPath
     /// <summary>The bytes of the datagrams that the node has sent in trains, and not as messages of Akka.</summary>
     public static long BytesInTrains(ActorSystem system) => NodeWiring.Of(system)?.Links.Socket.Carriers.Carried ?? 0;
 
+    /// <summary>Whether the node sends data over TCP to a peer that it reaches over UDP.</summary>
+    public static bool IsTried(ActorSystem system) => UdpTransport.Get(system).Core.Outbound.Any(link => link.HasChosenTcp);
+
     /// <summary>Whether ActorUdp's own transport has replaced DotNetty.</summary>
     public static bool IsOwn(ActorSystem system) => TcpReplacement.Of(system)?.IsInUse == true;
 }

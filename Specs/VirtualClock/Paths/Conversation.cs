@@ -121,7 +121,7 @@ internal sealed class Conversation : IAsyncDisposable
     public ValueTask DisposeAsync() => Network.DisposeAsync();
 
     private static IActorRef Start(ActorSystem system, string name, Action<object, IActorRef> receive) =>
-        system.ActorOf(Props.Create(() => new Handler(receive)), name);
+        system.ActorOf(Handler.Of(receive), name);
 
     private void StartActors(SimulatedNode node)
     {
@@ -152,10 +152,5 @@ internal sealed class Conversation : IAsyncDisposable
     {
         DeliveredBytes += answer.Length;
         _answers.Enqueue((BitConverter.ToInt32(answer), Network.Elapsed));
-    }
-
-    private sealed class Handler(Action<object, IActorRef> receive) : UntypedActor
-    {
-        protected override void OnReceive(object message) => receive(message, Sender);
     }
 }

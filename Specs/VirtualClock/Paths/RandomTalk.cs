@@ -1,16 +1,18 @@
-using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using ActorUdp.TestKit;
 
 namespace ActorUdp.Specs.VirtualClock.Paths;
 
-/// <summary>One run of <see cref="RandomUdpFaultsSpec"/>: a conversation, the trouble that a seed draws, and the verdict.</summary>
+/// <summary>One run of <see cref="RandomUdpFaultsSpec"/>: a conversation, its trouble, and the verdict.</summary>
 internal sealed partial class RandomTalk
 {
     private static readonly string[] _nodes = ["a", "b"];
 
     // Akka's retry-gate-closed-for. DotNetty sends nothing for that long after a connection has ended.
     private static readonly TimeSpan _gate = S(5);
+
+    // The time to notice a backlog, to open TCP, to try it, and to catch up.
+    private static readonly TimeSpan _choice = S(10);
 
     // A node reads a new secret within 20 s.
     private static readonly TimeSpan _rotationStep = S(25);
@@ -43,7 +45,7 @@ internal sealed partial class RandomTalk
     {
         // Further trouble has numbers of its own, so that a seed keeps its drops and its requests.
         var random = new Random(seed);
-        var further = new Random(HashOf(seed));
+        var further = Draws.For(seed, "");
         var rtt = TimeSpan.FromMilliseconds(random.Next(3) == 0 ? random.Next(20, 301) : UdpFault.Spread(random, 0.1, 300));
         var usesTls = random.Next(2) == 0;
         var settings = !dropsOnly && further.Next(6) == 0 ? "actor-udp.batch-io = off" : "";
@@ -59,27 +61,14 @@ internal sealed partial class RandomTalk
         var fault = isCallerHidden ? UdpFault.DrawForClient(random, talk.Network) : UdpFault.Draw(random, talk.Network);
         var begins = run.DrawMoment(random, latest: S(8));
         var pause = random.GetItems([100, 300, 2_000], 1)[0];
-        switch (dropsOnly ? -1 : further.Next(5))
-        {
-            case 0:
-                run.FailSends(further, begins);
-                break;
-            case 1:
-                run.LimitUdp(further, begins);
-                break;
-            default:
-                run.Drop(fault, begins);
-                break;
-        }
-        if (!dropsOnly)
-            run.DrawEvents(further, usesTls);
+        if (dropsOnly)
+            run.Drop(fault, begins);
+        else
+            run.DrawTrouble(further, fault, begins, usesTls);
 
         await run.Talk(random, pause);
         await run.Judge();
     }
-
-    // The first numbers of Random are alike for neighbouring seeds.
-    private static int HashOf(int seed) => BitConverter.ToInt32(SHA256.HashData(BitConverter.GetBytes(seed)));
 
     private static TimeSpan S(double seconds) => TimeSpan.FromSeconds(seconds);
 
@@ -89,6 +78,21 @@ internal sealed partial class RandomTalk
     // Before the handshakes, within them, or later.
     private TimeSpan DrawMoment(Random random, TimeSpan latest) =>
         random.NextDouble() * random.GetItems([TimeSpan.Zero, 10 * _rtt, latest], 1)[0];
+
+    private void DrawTrouble(Random random, UdpFault drops, TimeSpan begins, bool usesTls)
+    {
+        const int FailingSends = 0, LimitedUdp = 1;
+        var kind = random.Next(5);
+        if (kind == FailingSends)
+            FailSends(random, begins);
+        DrawEvents(random, usesTls);
+
+        // Its load must outlast the events.
+        if (kind == LimitedUdp)
+            LimitUdp(random, begins);
+        if (kind is not (FailingSends or LimitedUdp))
+            Drop(drops, begins);
+    }
 
     private void Drop(UdpFault fault, TimeSpan begins)
     {
@@ -105,7 +109,10 @@ internal sealed partial class RandomTalk
     {
         Drop(UdpFault.None, begins);
         foreach (var node in random.GetItems<string[]>([["a"], ["b"], ["a", "b"]], 1)[0])
-            At(begins + (random.Next(2) * DrawMoment(random, latest: S(4))), $"the sends of {node} fail", () => Network.FailUdpSends(node));
+        {
+            var at = begins + (random.Next(2) * DrawMoment(random, latest: S(4)));
+            At(at, $"the sends of {node} fail", () => Network.FailUdpSends(node));
+        }
     }
 
     // The requests need three times the limit, so their backlog lasts until they use TCP.
@@ -113,12 +120,18 @@ internal sealed partial class RandomTalk
     {
         // The simulated TCP carries 74 kB in each round trip, which is at least ten times this rate.
         var rate = Math.Min(UdpFault.Spread(random, 20_000, 100_000), 7_400 / _rtt.TotalSeconds);
-        var fault = UdpFault.Limit(rate, Network).Except(random.GetItems(["a", "b", "nobody"], 1)[0]);
-        Drop(fault, begins);
-        _outages.Add(new(begins, begins + S(20), LosesRequests: false));
-        _end = begins + S(35);
-        for (var at = begins; at < _end; at += S(0.25))
+
+        // A node can't try TCP for its answers to a node that it can't dial.
+        var spared = _isCallerHidden ? "b" : random.GetItems(["a", "b", "nobody"], 1)[0];
+        Drop(UdpFault.Limit(rate, Network).Except(spared), begins);
+
+        // After a reset or a restart, the backlog must last again.
+        foreach (var start in _outages.Select(outage => outage.Ends).Where(end => end > begins).Append(begins).ToList())
+            _outages.Add(new(start, start + _choice, LosesRequests: false));
+        var last = _outages.Max(outage => outage.Ends) + S(15);
+        for (var at = begins; at < last; at += S(0.25))
             At(at, () => _talk.Send((int)(3 * rate / 4)));
+        _end = last > _end ? last : _end;
     }
 
     private void DrawEvents(Random random, bool usesTls)
@@ -142,7 +155,8 @@ internal sealed partial class RandomTalk
         }
     }
 
-    private TimeSpan DrawLateMoment(Random random) => random.NextDouble() * (random.Next(3) == 0 ? S(1) + (20 * _rtt) : _end - S(8));
+    private TimeSpan DrawLateMoment(Random random) =>
+        random.NextDouble() * (random.Next(3) == 0 ? S(1) + (20 * _rtt) : _end - S(8));
 
     private void Rotate(Random random)
     {
@@ -208,7 +222,7 @@ internal sealed partial class RandomTalk
             if (answers.TryGetValue(number, out var at))
                 Require(at <= DueOf(sentAt), $"The request at {sentAt} was answered at {at}, and not by {DueOf(sentAt)}.");
             else
-                Require(MayBeLost(sentAt), $"The request at {sentAt} has no answer. {answers.Count} of {_talk.SentAt.Count} have.");
+                Require(MayBeLost(sentAt), $"The request at {sentAt} has no answer. {answers.Count} others have.");
         }
 
         // While Akka opens a connection, datagrams still travel as its messages.
@@ -230,10 +244,11 @@ internal sealed partial class RandomTalk
         ];
         var old = Regex.Match(summaries[0], @"secret \w+").Value;
         var isComplete = summaries[^1].StartsWith("All connections now have TLS", StringComparison.Ordinal);
-        Require(isComplete && !summaries[^1].Contains(old, StringComparison.Ordinal), $"The last summary of {node}: {summaries[^1]}");
+        var isNew = !summaries[^1].Contains(old, StringComparison.Ordinal);
+        Require(isComplete && isNew, $"The last summary of {node}: {summaries[^1]}");
     }
 
-    /// <summary>When the answer to a request must have come. The time begins anew after each outage that the request meets.</summary>
+    /// <summary>When the answer to a request must have come. Its time begins anew after each outage that it meets.</summary>
     private TimeSpan DueOf(TimeSpan sentAt)
     {
         var limit = Limit;
@@ -250,8 +265,9 @@ internal sealed partial class RandomTalk
         return due;
     }
 
-    private bool MayBeLost(TimeSpan sentAt) =>
-        _outages.Exists(outage => outage.LosesRequests && outage.Begins <= DueOf(sentAt) && sentAt < outage.Ends);
+    // What is sent until the first answer of the new process may have reached the old one, so it isn't sent again.
+    private bool MayBeLost(TimeSpan sentAt) => _outages.Exists(outage =>
+        outage.LosesRequests && outage.Begins <= DueOf(sentAt) && sentAt < outage.Ends + (20 * _rtt));
 
     private void Require(bool holds, string problem)
     {

@@ -8,7 +8,13 @@ namespace ActorUdp.Specs.VirtualClock.Paths;
 [Trait("Category", "Slow")]
 public sealed class RandomUdpFaultsSpec
 {
-    public static TheoryData<int> Seeds => [.. Enumerable.Range((int)SpecSeed.Value, Setting("ACTORUDP_PATH_SEEDS", usual: 24))];
+    // 5 and 6: an acknowledgement that couldn't be sent over UDP held back those over TCP.
+    // 59 and 68: a datagram that couldn't be sent held back the next Hello, so the handshake counted as moving.
+    // 103: after a reset, the answers made Akka dial a caller without an open port.
+    private static readonly int[] _pastFaults = [5, 6, 59, 68, 103];
+
+    public static TheoryData<int> Seeds =>
+        [.. Enumerable.Range((int)SpecSeed.Value, Setting("ACTORUDP_PATH_SEEDS", usual: 18)).Union(_pastFaults)];
 
     [Theory]
     [MemberData(nameof(Seeds), DisableDiscoveryEnumeration = true)]
