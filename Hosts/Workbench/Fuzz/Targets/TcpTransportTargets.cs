@@ -5,8 +5,6 @@ using ActorUdp.Remote.Tcp;
 using ActorUdp.Sockets;
 using ActorUdp.Workbench.Fuzz.Datagrams;
 using ActorUdp.Workbench.Fuzz.Engine;
-using Akka.Actor;
-using Akka.Configuration;
 using Google.Protobuf;
 using static ActorUdp.Workbench.Fuzz.Engine.FuzzTrail;
 
