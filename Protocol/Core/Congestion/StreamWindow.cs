@@ -6,11 +6,18 @@ namespace ActorUdp.Protocol;
 /// Bytes and nanoseconds.
 /// </summary>
 /// <remarks>
+/// <para>
 /// The round trip includes the queues of others, or their flows would starve this one. Only a datagram with nothing of this flow
-/// before it shows that time. So a flow that keeps a queue lets it run empty now and then.
+/// before it shows that time. So a flow that keeps a queue <i>drains</i> it now and then.
+/// </para>
+/// <para>
+/// Acknowledgements also wait behind a transfer of the peer. If each end measured that queue, they would outbid each other. So
+/// neither end drains then, and that queue counts as one more wait.
+/// </para>
 /// </remarks>
 /// <param name="maximum">The largest window.</param>
-internal sealed class StreamWindow(long maximum) : ICongestionController
+/// <param name="seed">Differs at both ends.</param>
+internal sealed class StreamWindow(long maximum, int seed) : ICongestionController
 {
     /// <summary>How long data may wait in buffers. That keeps TCP busy while it repairs a loss, or a thread waits for a core.</summary>
     public const long Wait = 100 * MonotonicNanos.PerMillisecond;
@@ -23,24 +30,34 @@ internal sealed class StreamWindow(long maximum) : ICongestionController
 
     private const long Smallest = CongestionWindow.MinimumDatagrams * 1_472;
 
-    /// <summary>An empty queue leaves the path unused for a round trip. That costs at most one part in so many.</summary>
+    /// <summary>A drain leaves the path unused for a round trip. That costs at most one part in so many.</summary>
     private const int RoundsBetweenDrains = 20;
 
+    // BBR tries with the same gain. It forgets its best rate sooner, but here the tries of the peer hide it for a while.
+    private const double TryGain = 1.25;
+    private const int RoundsBetweenTries = 4;
+    private const double BestRateDecay = 0.99;
+
+    private readonly Random _draws = new(seed);
+    private double _bestRate;
     private long _window = Math.Min(Initial, maximum);
     private int _datagramSize;
 
-    // The round trip without this flow's own queue.
-    private long _floor = long.MaxValue;
+    // The round trip without the queues of this connection.
+    private long _floor = long.MaxValue / 2;
     private long _emptiedAt = long.MinValue;
 
     // The short round trips right after a drain don't show that the path has room.
     private long _drainedAt = long.MinValue;
     private long _drainsAt = long.MinValue;
-    private long _roundStart = long.MinValue;
-    private long _deliveredAtStart;
+    private Round _round = new(long.MinValue, 0, 0);
     private long _lowestOfRound = long.MaxValue;
+    private bool _isBehindTransfer;
 
     public long Window => _window;
+
+    /// <summary>The bytes that the peer has sent over TCP so far, if acknowledgements travel there, too.</summary>
+    public long Received { get; set; }
 
     public bool IsDraining { get; private set; }
 
@@ -58,12 +75,13 @@ internal sealed class StreamWindow(long maximum) : ICongestionController
 
         // On a long path, a shorter wait would let the window grow more slowly than TCP's.
         var wait = Math.Max(Wait, sample.Rtt.Minimum);
-        var hasRoom = rtt < _floor + (wait / 2) && sample.SentAt > _drainedAt;
+        var allowed = _floor + (_isBehindTransfer ? 2 * wait : wait);
+        var hasRoom = rtt < allowed - (wait / 2) && sample.SentAt > _drainedAt;
         if (sample.IsWindowLimited && hasRoom)
             _window += sample.Bytes;
         _lowestOfRound = Math.Min(_lowestOfRound, rtt);
-        if (sample.Now - _floor - wait >= _roundStart)
-            EndRound(sample, wait);
+        if (sample.Now - allowed >= _round.Start)
+            EndRound(sample, allowed, wait);
         var largest = sample.Rtt.Minimum < RttEstimator.LocalPath ? ShortPathWindow : maximum;
         _window = Math.Min(Math.Max(_window, Smallest), Math.Min(largest, maximum));
     }
@@ -73,11 +91,11 @@ internal sealed class StreamWindow(long maximum) : ICongestionController
 
     private void UpdateFloor(in AckSample sample, long rtt)
     {
-        if (_emptiedAt != Deadline.Never && sample.SentAt >= _emptiedAt)
+        if (sample.SentAt >= _emptiedAt)
         {
-            _floor = rtt;
+            _floor = HasPeerSent() || _isBehindTransfer ? sample.Rtt.Minimum : rtt;
             _emptiedAt = Deadline.Never;
-            _drainsAt = sample.Now + (RoundsBetweenDrains * (rtt + Wait));
+            _drainsAt = sample.Now + (RoundsBetweenDrains * (_floor + Wait));
         }
         _floor = Math.Min(_floor, rtt);
 
@@ -90,22 +108,44 @@ internal sealed class StreamWindow(long maximum) : ICongestionController
         _emptiedAt = Math.Min(_emptiedAt, sample.Now);
     }
 
-    private void EndRound(in AckSample sample, long wait)
+    private bool HasPeerSent() => Received - _round.Received > Smallest;
+
+    private void EndRound(in AckSample sample, long allowed, long wait)
     {
-        var hasQueue = sample.IsWindowLimited && _lowestOfRound >= _floor + (wait / 2);
-        if (hasQueue && _roundStart != long.MinValue)
+        _isBehindTransfer = HasPeerSent();
+        var hasQueue = sample.IsWindowLimited && _lowestOfRound >= allowed - (wait / 2);
+        if (hasQueue && _round.Start != long.MinValue)
         {
-            var rate = (double)(sample.TotalDelivered - _deliveredAtStart) / (sample.Now - _roundStart);
+            var rate = (double)(sample.TotalDelivered - _round.Delivered) / (sample.Now - _round.Start);
 
             // A round in which TCP has waited for its timeout says little about the next one.
-            _window = Math.Max((long)(rate * (_floor + wait)), _window / 2);
+            _window = Math.Max(_isBehindTransfer ? WindowBehindTransfer(rate, allowed) : (long)(rate * allowed), _window / 2);
 
             // This window can't cause a longer queue, so a part of it may belong to others.
-            var isUnexplained = _lowestOfRound > _floor + wait + (wait / 4);
-            IsDraining = _emptiedAt == Deadline.Never && (isUnexplained || sample.Now >= _drainsAt);
+            var isUnexplained = _lowestOfRound > allowed + (wait / 4);
+            var isDue = isUnexplained || sample.Now >= _drainsAt;
+            IsDraining = isDue && !_isBehindTransfer && _emptiedAt == Deadline.Never;
         }
-        _roundStart = sample.Now;
-        _deliveredAtStart = sample.TotalDelivered;
+        _round = new(sample.Now, sample.TotalDelivered, Received);
         _lowestOfRound = long.MaxValue;
     }
+
+    /// <summary>
+    /// The peer's queue can fill the whole round trip while this direction has room. So some rounds try a larger window, as BBR
+    /// does, and the best recent rate counts.
+    /// </summary>
+    private long WindowBehindTransfer(double rate, long allowed)
+    {
+        var hasGrown = rate > _bestRate;
+        _bestRate = _lowestOfRound > 2 * allowed ? rate : Math.Max(rate, _bestRate * BestRateDecay);
+
+        // If both ends tried in the same rounds, neither would gain.
+        var tries = hasGrown || _draws.Next(RoundsBetweenTries) == 0;
+        var window = (long)(_bestRate * allowed * (tries ? TryGain : 1));
+
+        // Without drains, a queue of others looks like the peer's. It must not starve this flow.
+        return Math.Max(window, Initial / 2);
+    }
+
+    private readonly record struct Round(long Start, long Delivered, long Received);
 }

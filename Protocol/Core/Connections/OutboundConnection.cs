@@ -361,6 +361,9 @@ internal sealed partial class OutboundConnection
     /// <inheritdoc cref="SendSession.UseCarrier"/>
     public void UseCarrier(int tcpDatagramSize, MonotonicNanos now) => _session?.UseCarrier(tcpDatagramSize, now.Value);
 
+    /// <inheritdoc cref="StreamWindow.Received"/>
+    public void OnReceivedOverTcp(long bytes) => _session?.OnReceivedOverTcp(bytes);
+
     /// <summary>A dial continues on a path that works. Its next Hello doesn't wait for the interval of the last path.</summary>
     /// <param name="now">The current time.</param>
     public void OnPathFound(MonotonicNanos now)

@@ -308,7 +308,7 @@ internal sealed class SendSession
         if (tcpDatagramSize == _tcpDatagramSize)
             return;
         _tcpDatagramSize = tcpDatagramSize;
-        _loss.ChangePath(tcpDatagramSize == 0 ? _overUdp : new StreamWindow(_maximumWindow), now);
+        _loss.ChangePath(tcpDatagramSize == 0 ? _overUdp : new StreamWindow(_maximumWindow, (int)Terms.ConnectionId), now);
         ChooseDatagramSize(now);
         Congestion.OnDatagramSize(_datagramSize);
         ChooseAckThreshold();
@@ -320,6 +320,9 @@ internal sealed class SendSession
         if (UnansweredSince != Deadline.Never)
             RequestPing();
     }
+
+    /// <inheritdoc cref="StreamWindow.Received"/>
+    public void OnReceivedOverTcp(long bytes) => (Congestion as StreamWindow)?.Received = bytes;
 
     /// <summary>This host can't send datagrams of this size.</summary>
     public void OnTooLarge(int size, long now)

@@ -9,6 +9,7 @@ public sealed partial class OneDoorSpec
     private static readonly (string File, string Text)[] _others =
     [
         ("Exclusions.cs", "\"Akka.TestKit\""),
+        ("MemberShape.cs", "[nameof(Exception."),
         ("NodeStatus.cs", "Path = \"Akka.Remote\""),
         ("PackedMembers.cs", "<{member.Name}>k__BackingField"),
         ("RelayActivity.cs", "typeof(Activity).GetField"),

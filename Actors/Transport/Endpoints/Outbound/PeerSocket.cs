@@ -81,6 +81,8 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         _hasChosen = _secondPath is null && (_hasChosen || _chosen is not null);
         connection.HasBatches = Carrier?.SendsBatches == true;
         connection.UseCarrier(Carrier is { IsStream: true } tcp ? tcp.DatagramSize : 0, now);
+        if (_socket is { IsStream: true })
+            connection.OnReceivedOverTcp(ReceivedOverTcp());
         if (IsOpening)
             link.Dialing.OnSocketDelayed();
         ReportStuck(FindStuckFlow(connection, now));
@@ -206,6 +208,14 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     {
         var error = tcp.Socket.SendTrain(train, parts, segment, tcp.Source, out sent);
         return error is SocketError.Success or SocketError.WouldBlock ? error : SocketError.Shutdown;
+    }
+
+    private long ReceivedOverTcp()
+    {
+        var bytes = 0L;
+        foreach (var dialer in inbound.DialersAt(link.Peer))
+            bytes += dialer.Path.IsTcp ? dialer.Connection.BytesReceived : 0;
+        return bytes;
     }
 
     private bool Choose(OutboundConnection connection, MonotonicNanos now)
