@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using ActorUdp.TestKit.Rewritten;
 using ActorUdp.TestKit.Search;
 
 namespace ActorUdp.TestKit;

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
-using ActorUdp.Protocol.Wire;
 using ActorUdp.Sockets;
 using Akka.Cluster;
 using Deadline = ActorUdp.Protocol.Deadline;

@@ -1,7 +1,6 @@
 using ActorUdp.Configuration;
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
-using ActorUdp.Protocol.Wire;
 using ActorUdp.Timing;
 
 namespace ActorUdp.Remote.Liveness;

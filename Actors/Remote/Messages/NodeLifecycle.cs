@@ -1,6 +1,5 @@
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
-using ActorUdp.Protocol.Wire;
 using Akka.Dispatch.SysMsg;
 using static System.Threading.Tasks.TaskContinuationOptions;
 

@@ -1,5 +1,4 @@
 using ActorUdp.Protocol;
-using ActorUdp.Protocol.Wire;
 using Akka.Cluster;
 
 namespace ActorUdp.Remote.HandOff;

@@ -116,10 +116,13 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
     public void SetRefused(Refusal? refusal) => link.Waits.SetUnavailable(
         new(Peer, refusal?.Reason ?? UnavailableReason.Refused, refusal?.Text ?? ReasonText.Of(UnavailableReason.Refused, link.Label)));
 
-    private string TextOf(in ConnectionEvent rejected) => rejected.Text == OutboundConnection.BlockedHere
-        ? $"this node has quarantined {link.Label}"
-        : $"{ReasonText.Of(UnavailableReason.Rejected, link.Label)} ({rejected.Reject}). "
-            + $"Its answer: {SettingKind.Quote(rejected.Text)}";
+    private string TextOf(in ConnectionEvent rejected) => rejected.Text switch
+    {
+        OutboundConnection.BlockedHere => $"this node has quarantined {link.Label}",
+        OldRelease.OfListener => $"this node refuses {link.Label} ({rejected.Reject}): {rejected.Text}",
+        _ => $"{ReasonText.Of(UnavailableReason.Rejected, link.Label)} ({rejected.Reject}). "
+            + $"Its answer: {SettingKind.Quote(rejected.Text)}",
+    };
 
     private void SetUnavailable(UnavailableReason reason, string detail) =>
         link.Waits.SetUnavailable(new(Peer, reason, ReasonText.Of(reason, link.Label) + detail));
@@ -134,10 +137,11 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
         var isWrongAddress = happened.Reject == RejectReason.WrongAddress && link.AkkaLink is not null;
         var messagesWait = happened.Reject == RejectReason.TlsMismatch || (isWrongAddress && inbound.DialersAt(link.Peer) is []);
 
-        // Otherwise, Akka's remoting logs the reason with the first message that isn't delivered.
+        // Akka's remoting logs the reason with the first message that isn't delivered, but not for a node's attempts to join.
+        var isLoggedLater = link.Services.Remoting is not null && happened.Reject != RejectReason.VersionMismatch;
         if (messagesWait)
             WarnOnce(happened.Text, "{Problem} Messages wait, and the next attempt follows soon.", rejection + ".");
-        else if (link.Services.Remoting is null && happened.Reject != RejectReason.ShuttingDown)
+        else if (!isLoggedLater && happened.Reject != RejectReason.ShuttingDown)
             WarnOnce(happened.Text, "{Problem}.", rejection);
         link.Waits.SetUnavailable(new PeerUnavailableException(Peer, UnavailableReason.Rejected, rejection, happened.Reject));
     }
