@@ -119,9 +119,16 @@ internal static class ReasonText
     }
 
     /// <summary>The result of a try of TCP, beside UDP that works.</summary>
-    public static string OfChoice(string peer, PathRates rates) =>
-        (rates.KeepsTcp ? $"Long transfers to {peer} use TCP while that is faster." : $"Long transfers to {peer} use UDP again.")
-        + $" TCP has carried {OfRate(rates.Tcp)}, and UDP {OfRate(rates.Udp)}.";
+    public static string OfChoice(string peer, PathRates rates)
+    {
+        var both = $"TCP has carried {OfRate(rates.Tcp)}, and UDP {OfRate(rates.Udp)}.";
+        return rates switch
+        {
+            { KeepsTcp: false } => $"Long transfers to {peer} use UDP again. {both}",
+            { IsCostly: true } => $"Long transfers to {peer} use TCP, because one of the two nodes has no batches for UDP.",
+            _ => $"Long transfers to {peer} use TCP while that is faster. {both}",
+        };
+    }
 
     /// <summary>Messages to nodes use TCP.</summary>
     public static string OfTcp(NodeNames peers, bool onlyProbesPass)

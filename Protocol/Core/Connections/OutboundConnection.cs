@@ -122,7 +122,7 @@ internal sealed partial class OutboundConnection
     /// <summary>Whether the owner has no socket for datagrams. Those that are due then need no timeout. The owner sets it.</summary>
     public bool IsMuted { get; set; }
 
-    /// <summary>Whether the owner's socket gives several datagrams to the system as one batch. The owner sets it.</summary>
+    /// <summary>Whether the owner's socket for UDP gives several datagrams to the system as one batch. The owner sets it.</summary>
     public bool HasBatches { get; set; }
 
     /// <summary>Whether the datagram that was polled last must not be a part of a batch.</summary>
@@ -132,7 +132,7 @@ internal sealed partial class OutboundConnection
     public BatchTrial? Batches => HasBatches ? _session?.Batches : null;
 
     /// <summary>What the connection is doing with its data. Only valid while it is established.</summary>
-    public Transfer Transfer => _session?.Transfer ?? default;
+    public Transfer Transfer => _session?.TransferWith(HasBatches) ?? default;
 
     /// <summary>The state of the connection. Any thread.</summary>
     public OutboundState State => _state;

@@ -30,6 +30,9 @@ internal sealed class SendSession
     /// <summary>The UDP payload of an Ethernet frame. Datagrams up to this size are filled at any rate.</summary>
     private const int EthernetPayload = 1_472;
 
+    /// <summary>Up to this round trip, Akka's TCP buffers carry 100 MB/s, about as much as a core without batches does.</summary>
+    private const long LongestCostlyPath = 5 * MonotonicNanos.PerMillisecond;
+
     /// <summary>The window must hold this many datagrams, or losses are detected late.</summary>
     private const int MinimumInWindow = 8;
 
@@ -164,8 +167,6 @@ internal sealed class SendSession
     /// <summary>The same for <see cref="UndeliveredSince"/>.</summary>
     public long DeliveryOverdueAt => OverdueAfter(UndeliveredSince);
 
-    public Transfer Transfer => new(_loss.Delivered, _lanes.HasSendable, _loss.BytesInFlight > 0, _rtt.Minimum);
-
     private ICongestionController Congestion => _loss.Congestion;
 
     // The window and the rate don't change within a burst, so the controller is only asked at its beginning.
@@ -176,6 +177,15 @@ internal sealed class SendSession
             var mayAdd = _loss.HasRoom && HasWindow(_burstWindow) && !_pacer.IsEmpty;
             return mayAdd && !IsSuspended && _lanes.HasSendable;
         }
+    }
+
+    /// <summary>What the connection is doing with its data.</summary>
+    /// <param name="hasBatches">Whether this node's socket for UDP has them.</param>
+    public Transfer TransferWith(bool hasBatches)
+    {
+        var isOnEthernet = _rtt.Minimum < LongestCostlyPath && _mtu.Size <= EthernetPayload;
+        var lacksBatches = !hasBatches || Terms.Features.HasFlag(Features.NoBatches);
+        return new(_loss.Delivered, _lanes.HasSendable, _loss.BytesInFlight > 0, _rtt.Smoothed, isOnEthernet && lacksBatches);
     }
 
     /// <summary>Checks a body without applying it.</summary>
@@ -346,6 +356,7 @@ internal sealed class SendSession
     /// <returns>Its length; 0 if there is nothing to send now.</returns>
     public int PollTransmit(Span<byte> target, DatagramParts? parts, bool hasBatches, long now)
     {
+        hasBatches &= !_loss.IsOverTcp;
         _pacedUntil = Deadline.Never;
         if (now >= _releaseAt)
         {

@@ -4,22 +4,30 @@ namespace ActorUdp.Protocol;
 /// <param name="Delivered">The bytes that were acknowledged so far.</param>
 /// <param name="HasBacklog">Whether data waits that flow control allows.</param>
 /// <param name="IsInFlight">Whether datagrams wait for their acknowledgement.</param>
-/// <param name="RoundTrip">The shortest one, in nanoseconds.</param>
-internal readonly record struct Transfer(long Delivered, bool HasBacklog, bool IsInFlight, long RoundTrip);
+/// <param name="RoundTrip">The usual one, in nanoseconds.</param>
+/// <param name="IsCostly">Whether the path is a local Ethernet, on which one of the hosts needs a system call for each packet.</param>
+internal readonly record struct Transfer(long Delivered, bool HasBacklog, bool IsInFlight, long RoundTrip, bool IsCostly = false);
 
 /// <summary>What both paths have delivered, in bytes per second.</summary>
 /// <param name="Udp">During the backlog before the try.</param>
 /// <param name="Tcp">During the try.</param>
 /// <param name="KeepsTcp">Whether TCP was clearly faster in this try, and in the one before it.</param>
-internal sealed record PathRates(double Udp, double Tcp, bool KeepsTcp);
+/// <param name="IsCostly">Whether TCP is kept without a comparison.</param>
+internal sealed record PathRates(double Udp, double Tcp, bool KeepsTcp, bool IsCostly);
 
 /// <summary>
 /// Chooses between UDP that works and TCP, by one rule: <b>after a lasting backlog, TCP is tried, and stays while it is clearly
 /// faster.</b> The cause doesn't matter: a host without batches, or a network that limits UDP. Pure. Bytes and nanoseconds.
 /// </summary>
 /// <remarks>
+/// <para>
 /// Each try ends, so that UDP is measured again. If TCP was faster, the next backlog begins a longer try at once. If it wasn't,
 /// the next try waits for a longer time. So a wrong choice doesn't last, and a right one is rarely questioned.
+/// </para>
+/// <para>
+/// On a <i>costly</i> path, the processors are the limit. A peer that gains over UDP only takes that from all others, and several
+/// times as much. Its own rates can't show that. So there, TCP stays for as long as it delivers.
+/// </para>
 /// </remarks>
 internal sealed class PathChoice
 {
@@ -29,11 +37,11 @@ internal sealed class PathChoice
     /// <summary>A try ends if nothing has needed it for so long. Transfers often follow each other.</summary>
     public const long Hold = 15 * MonotonicNanos.PerSecond;
 
-    // Rates are measured in periods. Shorter ones would measure the scheduling of threads, or single round trips.
+    // Rates are compared in periods. Shorter ones would measure the scheduling of threads, or bursts of acknowledgements.
     private const long ShortestPeriod = 50 * MonotonicNanos.PerMillisecond;
     private const int RoundTripsOfPeriod = 3;
 
-    // A backlog lasts if it fills so many periods. A try may fall behind by as many.
+    // A backlog lasts if it fills so many periods, or one on a costly path. A try has as many to take the lead.
     private const int LastingPeriods = 4;
 
     // The first try, and the first wait, have so many periods. Periods with a backlog only add up if they are closer.
@@ -61,6 +69,7 @@ internal sealed class PathChoice
     // The tries in a row that were clearly faster, and whether the current one is among them.
     private int _wins;
     private bool _hasWon;
+    private bool _isCostly;
 
     /// <summary>Whether data uses TCP.</summary>
     public bool UsesTcp { get; private set; }
@@ -78,9 +87,13 @@ internal sealed class PathChoice
     {
         if (Measure(transfer, now) is not { } period)
             return false;
+        _isCostly = transfer.IsCostly;
         if (!UsesTcp)
             return HasLasted(period, now) && now >= _triesAt;
-        Judge(period, now);
+        if (_isCostly)
+            Keep(period, now);
+        else
+            Judge(period, now);
         return false;
     }
 
@@ -125,7 +138,7 @@ internal sealed class PathChoice
         Sample? ended = _isPeriodValid ? _period : null;
         _period = default;
         _periodStart = now;
-        _periodLength = Math.Max(ShortestPeriod, RoundTripsOfPeriod * transfer.RoundTrip);
+        _periodLength = transfer.IsCostly ? ShortestPeriod : Math.Max(ShortestPeriod, RoundTripsOfPeriod * transfer.RoundTrip);
         _isPeriodValid = true;
         return ended;
     }
@@ -140,7 +153,7 @@ internal sealed class PathChoice
 
         // A pause of this process makes one period long, but no backlog lasting.
         _total += period with { Length = _periodLength };
-        if (_total.Length < Lasting)
+        if (_total.Length < (_isCostly ? ShortestPeriod : Lasting))
             return false;
         _udpRate = _total.Rate;
         _total = default;
@@ -160,7 +173,19 @@ internal sealed class PathChoice
             _neededAt = now;
         if (!_hasWon && _lead >= Lasting / 2.0)
             Win();
-        if (_lead < -Lasting || now >= Math.Min(_endsAt, _neededAt + Hold))
+        var hasFailed = _lead < -Lasting || (!_hasWon && _lead < 0 && _total.Length >= Lasting);
+        if (hasFailed || now >= Math.Min(_endsAt, _neededAt + Hold))
+            End(now);
+    }
+
+    private void Keep(Sample period, long now)
+    {
+        _total += period;
+        if (period.HasBacklog || period.Bytes > _udpRate * period.Length)
+            _neededAt = now;
+        if (!_hasWon && period.Bytes > 0)
+            Win();
+        if (now >= _neededAt + Hold)
             End(now);
     }
 
@@ -171,7 +196,7 @@ internal sealed class PathChoice
         _openWait = new();
 
         // One comparison can be chance.
-        if (_wins < 2)
+        if (_wins < 2 && !_isCostly)
             return;
         _wait = new();
         Report(keepsTcp: true);
@@ -191,7 +216,7 @@ internal sealed class PathChoice
     }
 
     private void Report(bool keepsTcp) =>
-        Rates = new(_udpRate * MonotonicNanos.PerSecond, _total.Rate * MonotonicNanos.PerSecond, keepsTcp);
+        Rates = new(_udpRate * MonotonicNanos.PerSecond, _total.Rate * MonotonicNanos.PerSecond, keepsTcp, _isCostly);
 
     /// <param name="Bytes">What was delivered.</param>
     /// <param name="Busy">The time in which data has waited, or was in flight.</param>

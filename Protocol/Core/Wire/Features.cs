@@ -50,7 +50,10 @@ internal enum Features
     /// <summary>The listener's node asks the proxies of a singleton to hold their messages just before it stops that singleton.</summary>
     LateHold = 0x1000,
 
-    // 0x2000 and 0x4000 must stay clear. Nodes of 0.9.0 would open TCP connections that this version refuses.
+    // 0x2000 must stay clear. Nodes of 0.9.0 would open TCP connections that this version refuses.
+
+    /// <summary>The listener needs a system call for each datagram.</summary>
+    NoBatches = 0x4000,
 
     /// <summary>The bits that <see cref="HandshakeField.Features"/> carries.</summary>
     Further = ~0x1FF,

@@ -17,6 +17,7 @@ public sealed class PathChoiceSpec
     private long _roundTrip = Step;
     private long _now = MonotonicNanos.PerSecond;
     private bool _isOpen = true;
+    private bool _isCostly;
     private int _opens;
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range((int)SpecSeed.Value, 20)];
@@ -85,6 +86,21 @@ public sealed class PathChoiceSpec
         Assert.False(_choice.Rates!.KeepsTcp);
     }
 
+    /// <summary>Many peers share the processors, so the last one on UDP is faster than each of the others.</summary>
+    [Fact]
+    public void Without_batches_on_a_local_network_TCP_stays_while_it_delivers()
+    {
+        _isCostly = true;
+        _tcp = _udp / 10;
+        Assert.InRange(ShareOfTcp(seconds: 100), 0.99, 1);
+
+        _load = 0;
+        _backlog = 0;
+        ShareOfTcp(seconds: 16);
+
+        Assert.False(_choice.UsesTcp);
+    }
+
     [Fact]
     public void A_pause_of_the_peer_is_no_backlog()
     {
@@ -131,7 +147,7 @@ public sealed class PathChoiceSpec
             var waits = _backlog > 20 * _load / 1_000 || double.IsInfinity(_load);
             _backlog -= carried;
             _delivered += carried;
-            if (_choice.Poll(new((long)_delivered, waits, IsInFlight: false, _roundTrip), _now))
+            if (_choice.Poll(new((long)_delivered, waits, IsInFlight: false, _roundTrip, _isCostly), _now))
                 Try();
             overTcp += _choice.UsesTcp ? 1 : 0;
         }

@@ -79,7 +79,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         var isReady = Choose(connection, now);
         _chosen = link.Dialing.Choice.UsesTcp ? link.SecondPath.Beside : null;
         _hasChosen = _secondPath is null && (_hasChosen || _chosen is not null);
-        connection.HasBatches = Carrier?.SendsBatches == true;
+        connection.HasBatches = _socket?.SendsBatches == true;
         connection.UseCarrier(Carrier is { IsStream: true } tcp ? tcp.DatagramSize : 0, now);
         if (_socket is { IsStream: true })
             connection.OnReceivedOverTcp(ReceivedOverTcp());

@@ -26,13 +26,14 @@ internal sealed class OwnIdentity(NodeServices services, ListenerSocket listener
         Address = AdvertisedAddress.Of(services.Settings, listener.LocalEndPoint, out var isAdvertised);
         var advertised = isAdvertised ? Address.HostAndPort : "";
         var ofRemoting = remoting?.FeaturesWith(services.Settings) ?? Features.None;
+        var lacksBatches = listener.IsOpen && !listener.SendsBatches;
         Announced = Announced with
         {
             AdvertisedAddress = advertised,
             Address = remoting?.Addresses[0].HostAndPort ?? advertised,
             System = remoting is null ? "" : services.System.Name,
             ApplicationVersion = (uint)services.Settings.ApplicationVersion,
-            Features = Features.Always | ofRemoting,
+            Features = Features.Always | ofRemoting | (lacksBatches ? Features.NoBatches : Features.None),
         };
     }
 
