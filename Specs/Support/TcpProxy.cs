@@ -24,9 +24,6 @@ public sealed class TcpProxy : IDisposable
     /// <summary>How long bytes take in each direction. Like a real handshake, a new connection takes twice as long.</summary>
     public TimeSpan Delay { get; set; }
 
-    /// <summary>The bytes that pass in a second, in each direction of each connection; 0: all.</summary>
-    public int Rate { get; set; }
-
     public void Start() => _ = AcceptAsync((_running = new()).Token);
 
     /// <summary>Closes the port and all connections.</summary>
@@ -64,13 +61,11 @@ public sealed class TcpProxy : IDisposable
 
     private async Task CopyAsync(Stream from, Stream to, bool isGated, Func<bool> isSilent, CancellationToken stopped)
     {
-        var (buffer, written) = (new byte[Rate > 0 ? Rate / 50 : 64 << 10], Task.CompletedTask);
+        var (buffer, written) = (new byte[64 << 10], Task.CompletedTask);
         while (await from.ReadAsync(buffer, stopped) is > 0 and var count)
         {
             if (isSilent())
                 continue;
-            if (Rate > 0)
-                await Task.Delay(TimeSpan.FromSeconds((double)count / Rate), stopped);
             await (isGated ? Gate : Task.CompletedTask).WaitAsync(stopped);
             written = WriteAsync(buffer[..count], Task.WhenAll(written, Task.Delay(Delay, stopped)));
             if (Delay == TimeSpan.Zero)
