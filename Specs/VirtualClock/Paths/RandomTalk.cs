@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using ActorUdp.TestKit;
+using Akka.Event;
 
 namespace ActorUdp.Specs.VirtualClock.Paths;
 
@@ -11,8 +12,8 @@ internal sealed partial class RandomTalk
     // Akka's retry-gate-closed-for. DotNetty sends nothing for that long after a connection has ended.
     private static readonly TimeSpan _gate = S(5);
 
-    // The time to notice a backlog, to open TCP, to try it, and to catch up.
-    private static readonly TimeSpan _choice = S(10);
+    // The time to notice a backlog, to open TCP, and to catch up. The third attempt to open TCP is followed by a wait of 16 s.
+    private static readonly TimeSpan _choice = S(20);
 
     // A node reads a new secret within 20 s.
     private static readonly TimeSpan _rotationStep = S(25);
@@ -266,8 +267,17 @@ internal sealed partial class RandomTalk
     }
 
     // What is sent until the first answer of the new process may have reached the old one, so it isn't sent again.
-    private bool MayBeLost(TimeSpan sentAt) => _outages.Exists(outage =>
-        outage.LosesRequests && outage.Begins <= DueOf(sentAt) && sentAt < outage.Ends + (20 * _rtt));
+    // Over TCP, that answer needs Akka's gate to open, and then another datagram.
+    private bool MayBeLost(TimeSpan sentAt)
+    {
+        var isReported = _talk.Log.Any(entry => entry.Line.Timestamp.TimeOfDay >= sentAt && ReportsRestart(entry.Line));
+        var afterGate = isReported ? Limit : 20 * _rtt;
+        return _outages.Exists(
+            outage => outage.LosesRequests && outage.Begins <= DueOf(sentAt) && sentAt < outage.Ends + afterGate);
+
+        static bool ReportsRestart(LogEvent line) =>
+            $"{line.Message}".Contains("has restarted. Messages that may be lost", StringComparison.Ordinal);
+    }
 
     private void Require(bool holds, string problem)
     {
