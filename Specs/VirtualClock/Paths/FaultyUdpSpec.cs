@@ -92,6 +92,8 @@ public sealed class FaultyUdpSpec
             await talk.Talk(seconds: 1, size: 12_000);
         }
 
+        // A backlog may have begun a try of TCP, and the simulated one doesn't slow down at a loss.
+        await talk.Network.Until(() => !TcpPath.IsTried(talk.Network["a"].System), S(30));
         await AssertUsesBatches(talk);
         Assert.DoesNotContain(talk.Warnings, warning => !warning.Contains("have waited for seconds", StringComparison.Ordinal));
     }
