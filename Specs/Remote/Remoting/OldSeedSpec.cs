@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Akka.Event;
 
 namespace ActorUdp.Specs.Remote;
 

@@ -136,6 +136,11 @@ internal sealed class AkkaLink(
         if (system.Equals(_plain))
             Link.Route.Fire(RouteInput.PlainEnded, now);
         LeavePlain();
+
+        // If it has carried the datagrams, its process may have ended. New messages wait until it is known who answers.
+        var hasCarried = Link is { UsesTcp: true, Peer.IsUnadvertised: false, SecondPath.Flow: null };
+        if (hasCarried && Link.Route.IsConnected)
+            Link.Connection.Verify(now, ulong.MaxValue);
     }
 
     /// <summary>A connection over TCP that began at some time has failed.</summary>
