@@ -19,7 +19,7 @@ public sealed class LimitedUdpSpec : NetworkSpec
         await Network.Advance(S(15));
 
         var warning = Assert.Single(All<Warning>(warnings));
-        Assert.Matches(@"Messages to .*@b:\d+ have waited .* carried 1\d\d kB/s.*actor-udp.path = tcp", $"{warning.Message}");
+        Assert.Matches(@"Messages to .*@b:\d+ have waited .* carried 1\d\d kB/s. The link is full", $"{warning.Message}");
         Network.Between("a", "b").Reset();
     }
 

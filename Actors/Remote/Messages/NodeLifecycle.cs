@@ -26,6 +26,9 @@ internal sealed class NodeLifecycle(
     private Task<Done>? _shutDown;
     private bool _isRemotingShutDown;
 
+    // The nanoseconds of flush-wait-on-shutdown that are used up.
+    private long _flushed;
+
     protected override void PreStart()
     {
         foreach (var happened in (Type[])[typeof(RemotingShutdownEvent), typeof(QuarantinedEvent)])
@@ -102,7 +105,9 @@ internal sealed class NodeLifecycle(
     {
         var core = local.Core;
         var closes = core.Outbound.Any(link => link.UsesTcp) || core.Inbound.Any(link => link.Path.IsTcp);
-        return closes ? _shutDown ??= ShutDownAsync(hasTcp: true) : FlushAsync(link => link.UsesTcp);
+
+        // Any backlog may need TCP, because that can be the faster path.
+        return closes ? _shutDown ??= ShutDownAsync(hasTcp: true) : FlushAsync(_ => true);
     }
 
     private void ShutDownIfReady()
@@ -149,7 +154,7 @@ internal sealed class NodeLifecycle(
     private async Task<Done> FlushAsync(Func<OutboundLink, bool> includes)
     {
         var core = local.Core;
-        var start = core.Services.Clock.Now.Value;
+        var start = core.Services.Clock.Now.Value - _flushed;
         var wait = MonotonicNanos.ToNanos(local.Provider.RemoteSettings.FlushWait);
         while (core.Services.Clock.Now.Value - start is var waited && waited < wait
             && peers.Where(peer => peer.IsSending(includes)).ToArray() is var sending
@@ -167,6 +172,7 @@ internal sealed class NodeLifecycle(
                 _ = peer.Snapshot.Link?.Waits.WhenDrained();
             await Task.Delay(_pollInterval, core.Services.Environment.Time).ConfigureAwait(false);
         }
+        _flushed = core.Services.Clock.Now.Value - start;
         return Done.Instance;
     }
 

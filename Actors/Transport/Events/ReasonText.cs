@@ -110,7 +110,7 @@ internal static class ReasonText
     /// <param name="rates">The last try of TCP; null if there was none.</param>
     public static string OfThrottle(string peer, Throttle throttle, PathRates? rates)
     {
-        var cause = rates is { KeepsTcp: false }
+        var cause = rates is { KeepsTcp: false, Tcp: > 0 }
             ? "The link is full: TCP wasn't clearly faster."
             : "The link is full, or limits UDP: TCP isn't available for a comparison.";
         return FormattableString.Invariant(
@@ -121,7 +121,7 @@ internal static class ReasonText
     /// <summary>The result of a try of TCP, beside UDP that works.</summary>
     public static string OfChoice(string peer, PathRates rates)
     {
-        var both = $"TCP has carried {OfRate(rates.Tcp)}, and UDP {OfRate(rates.Udp)}.";
+        var both = $"The last try of TCP has carried {OfRate(rates.Tcp)}, and UDP {OfRate(rates.Udp)} just before.";
         return rates switch
         {
             { KeepsTcp: false } => $"Long transfers to {peer} use UDP again. {both}",

@@ -73,6 +73,25 @@ public sealed class ChosenTcpSpec : TwoPathsSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    public async Task A_node_that_stops_sends_its_last_messages_before_TCP_ends()
+    {
+        // UDP would need two minutes for them.
+        const int Count = 120 * UdpLimit / Transfer.MessageSize;
+        RemoteNode a = Start("a", Ethernet + "akka.remote.flush-wait-on-shutdown = 60 s", firewall: _limited), b = Start("b");
+        var last = b.Probe();
+        var recipient = a.Provider.ResolveActorRef(last.Ref.Path.ToStringWithAddress(b.Address));
+        await a.Reaches(b);
+        var message = new byte[Transfer.MessageSize];
+
+        for (var i = 0; i < Count; i++)
+            recipient.Tell(message);
+        await a.System.Terminate();
+
+        Assert.Equal(Count, last.ReceiveN(Count, TimeSpan.FromSeconds(30)).Count);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_node_that_only_allows_UDP_gets_no_train()
     {
         RemoteNode a = Start("a", Ethernet, firewall: _limited), b = Start("b", "actor-udp.path = udp");
