@@ -312,7 +312,7 @@ internal sealed partial class OutboundConnection
             return 0;
         }
         var written = MaySendData ? session.PollTransmit(target, parts, HasBatches, now) : 0;
-        IsLastSingle = HasBatches && session.IsLastSingle && !session.Loss.IsOverTcp;
+        IsLastSingle = session.IsLastSingle;
         return written;
     }
 

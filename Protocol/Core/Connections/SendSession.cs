@@ -167,6 +167,9 @@ internal sealed class SendSession
     /// <summary>The same for <see cref="UndeliveredSince"/>.</summary>
     public long DeliveryOverdueAt => OverdueAfter(UndeliveredSince);
 
+    // A train over TCP is only read when all of it has arrived. With a small window, that would lengthen the round trip.
+    private bool IsSlowOverTcp => _loss.IsOverTcp && _datagramSize < SizesOverTcp().Largest;
+
     private ICongestionController Congestion => _loss.Congestion;
 
     // The window and the rate don't change within a burst, so the controller is only asked at its beginning.
@@ -382,7 +385,7 @@ internal sealed class SendSession
         var writer = new DatagramWriter(target, parts, Terms.ConnectionId, (ulong)_loss.NextNumber, Terms.Protection);
         var packet = new SentPacket { SentAt = now, State = SentPacketState.InFlight };
         packet.Burst = hasBatches && !isSmall ? ChooseBurst(now) : BurstKind.Single;
-        IsLastSingle = packet.Burst is BurstKind.Single or BurstKind.DrawnSingle;
+        IsLastSingle = hasBatches ? packet.Burst is BurstKind.Single or BurstKind.DrawnSingle : IsSlowOverTcp;
         _blocked.Write(ref writer, now);
         if (_pathToken is { } token && writer.TryPathResponse(token))
             _pathToken = null;
