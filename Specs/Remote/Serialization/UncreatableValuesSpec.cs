@@ -75,6 +75,11 @@ public sealed class UncreatableValuesSpec(DefaultFormatSpec.Shared shared) : Cop
         CheckValue(new MarkedException(5), copy => Assert.Equal(5, copy.Code));
 
     [Fact]
+    public void A_failed_request_over_HTTP_keeps_its_status() => CheckValue(
+        new HttpRequestException("a", inner: null, System.Net.HttpStatusCode.NotFound),
+        copy => Assert.Equal(System.Net.HttpStatusCode.NotFound, copy.StatusCode));
+
+    [Fact]
     public void Dictionaries_with_compound_keys_arrive()
     {
         var byTuple = new Dictionary<(int, string), Options> { [(0, "a")] = new() { SendsMail = false } };

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Globalization;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
@@ -205,9 +206,15 @@ internal sealed class MemberShape
             ? typeof(Exception).GetField(name, ObjectShape.Own)
             : null;
 
-    // The fields of .NET's types depend on each other in ways that we don't know.
-    private static bool IsInternalOfDotNet(MemberInfo member) =>
-        PlainCode.IsOfDotNet(member.DeclaringType!) && member.DeclaringType != typeof(Exception);
+    // The fields of .NET's types depend on each other in ways that we don't know. An exception only stores what it is given.
+    private static bool IsInternalOfDotNet(MemberInfo member)
+    {
+        var owner = member.DeclaringType!;
+        if (!PlainCode.IsOfDotNet(owner) || owner == typeof(Exception))
+            return false;
+        var isAutomatic = FieldUse.BehindMember(member)?.IsDefined(typeof(CompilerGeneratedAttribute)) == true;
+        return !isAutomatic || !owner.IsAssignableTo(typeof(Exception));
+    }
 
     private static JsonProperty? ParameterOf(JsonObjectContract owner, JsonProperty property) =>
         owner.CreatorParameters.GetClosestMatchProperty(property.PropertyName!)
