@@ -252,8 +252,9 @@ internal sealed class PeerDialing(PeerRoute route, ISecondPath second, bool isNa
 
     private void Choose(OutboundConnection connection, MonotonicNanos now)
     {
-        var worksOverUdp = route.State == RouteState.Udp && route.IsWell(now);
-        if (!worksOverUdp || (Choice.UsesTcp && !second.IsOpen))
+        var isAnswered = route.IsWell(now) || Choice.HasJustBegun(now.Value);
+        var hasClosed = Choice.UsesTcp && !second.IsOpen;
+        if (route.State != RouteState.Udp || !isAnswered || hasClosed)
         {
             Choice.Interrupt(now.Value);
             return;

@@ -57,6 +57,7 @@ internal sealed class PathChoice
     private long _polledAt;
     private long _delivered;
     private bool _isPeriodValid;
+    private long _beganAt;
     private long _neededAt;
     private long _endsAt;
     private long _triesAt = long.MinValue;
@@ -103,9 +104,13 @@ internal sealed class PathChoice
         UsesTcp = true;
         _hasWon = false;
         _lead = 0;
+        _beganAt = now;
         _neededAt = now;
         _endsAt = now + _length.Next(First);
     }
+
+    /// <summary>Whether a try is too new for an answer. One that is overdue now was owed over UDP.</summary>
+    public bool HasJustBegun(long now) => UsesTcp && now - _beganAt < _periodLength;
 
     /// <summary>TCP is wanted, but not open. Returns whether the owner may try to open it now.</summary>
     public bool MayOpen(long now)
