@@ -26,6 +26,9 @@ internal sealed class Firewall
     /// <summary>The bytes that pass in a second, in bursts of a quarter of that; 0: all.</summary>
     public int Limit { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Whether the sockets claim that they send batches.</summary>
+    public bool HasBatches { get; init; }
+
     /// <summary>What each send returns while the firewall is closed.</summary>
     public SocketError Error { get; init; } = SocketError.Success;
 
@@ -95,8 +98,10 @@ internal sealed class Firewall
         return socket;
     }
 
-    private sealed class Socket(IDatagramSocket inner, Firewall firewall) : FaultySocket(inner), IDisposable
+    private sealed class Socket(IDatagramSocket inner, Firewall firewall) : FaultySocket(inner), IDatagramSocket
     {
+        public bool SendsBatches => firewall.HasBatches;
+
         public bool IsDisposed { get; private set; }
 
         public new void Dispose()

@@ -11,20 +11,19 @@ public sealed class ChosenTcpSpec : TwoPathsSpec
     /// <summary>Far below what TCP carries over loopback, also on a busy machine.</summary>
     internal const int UdpLimit = 200_000;
 
-    // The sockets of a firewall have no batches, so with this size, there is no comparison.
     internal const string Ethernet = "actor-udp.maximum-datagram-size = 1472 B\n";
-
-    private const string Larger = "actor-udp { datagram-size = 2000 B, maximum-datagram-size = 2000 B }\n";
 
     private readonly Firewall _limited = new() { Limit = UdpLimit };
 
     [Theory]
-    [InlineData(Larger, "use TCP while that is faster")]
-    [InlineData(Larger + RemoteNode.FewThreads, "use TCP while that is faster")]
+    [InlineData("", true, "use TCP while that is faster")]
+    [InlineData(RemoteNode.FewThreads, true, "use TCP while that is faster")]
+    [InlineData("", false, "Long transfers to")]
     [Trait("Category", "Slow")]
-    public async Task A_network_that_limits_UDP_is_bypassed_and_the_log_says_so(string settings, string words)
+    public async Task A_network_that_limits_UDP_is_bypassed_and_the_log_says_so(string settings, bool hasBatches, string words)
     {
-        RemoteNode a = Start("a", settings, firewall: _limited), b = Start("b", settings);
+        var a = Start("a", Ethernet + settings, firewall: new() { Limit = UdpLimit, HasBatches = true });
+        var b = Start("b", settings, firewall: new() { HasBatches = hasBatches });
         var log = a.Subscribe(typeof(Info));
         var transfer = new Transfer(a.System, b.System);
 
