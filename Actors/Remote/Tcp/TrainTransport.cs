@@ -43,7 +43,8 @@ internal sealed class TrainTransport : Transport, IWrappingTransport
 
     public override async Task<bool> Shutdown()
     {
-        var results = await Task.WhenAll(Inner.Shutdown(), _safeDialer?.Shutdown() ?? Task.FromResult(true)).ConfigureAwait(false);
+        var ofDialer = _safeDialer?.Shutdown() ?? Task.FromResult(true);
+        var results = await Task.WhenAll(Inner.Shutdown(), ofDialer).ConfigureAwait(false);
         return results[0];
     }
 

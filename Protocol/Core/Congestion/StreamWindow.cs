@@ -19,7 +19,7 @@ namespace ActorUdp.Protocol;
 /// <param name="seed">Differs at both ends.</param>
 internal sealed class StreamWindow(long maximum, int seed) : ICongestionController
 {
-    /// <summary>How long data may wait in buffers. That keeps TCP busy while it repairs a loss, or a thread waits for a core.</summary>
+    /// <summary>How long data may wait in buffers. It keeps TCP busy during a repair, or while a thread waits.</summary>
     public const long Wait = 100 * MonotonicNanos.PerMillisecond;
 
     /// <summary>A frame of the largest size that Akka allows by default needs no further round trip.</summary>

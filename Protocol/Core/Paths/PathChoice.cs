@@ -5,7 +5,7 @@ namespace ActorUdp.Protocol;
 /// <param name="HasBacklog">Whether data waits that flow control allows.</param>
 /// <param name="IsInFlight">Whether datagrams wait for their acknowledgement.</param>
 /// <param name="RoundTrip">The usual one, in nanoseconds.</param>
-/// <param name="IsCostly">Whether the path is a local Ethernet, on which one of the hosts needs a system call for each packet.</param>
+/// <param name="IsCostly">Whether the path is a local Ethernet, and a host needs a system call for each packet.</param>
 internal readonly record struct Transfer(long Delivered, bool HasBacklog, bool IsInFlight, long RoundTrip, bool IsCostly = false);
 
 /// <summary>What both paths have delivered, in bytes per second.</summary>
@@ -121,7 +121,7 @@ internal sealed class PathChoice
         return true;
     }
 
-    /// <summary>An answer is overdue, or TCP has closed. Data uses UDP from now on, and the current period says nothing.</summary>
+    /// <summary>An answer is overdue, or TCP has closed. Data uses UDP from now on, and this period says nothing.</summary>
     public void Interrupt(long now)
     {
         _isPeriodValid = false;

@@ -101,7 +101,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     }
 
     /// <summary>
-    /// Whether a datagram asks this node to prove a path that it has only chosen. It gets no answer, so that acknowledgements stay
+    /// Whether a datagram asks this node to prove a path that it has only chosen. It gets no answer, so acknowledgements stay
     /// on UDP. They then show that UDP works, and the peer sees no change.
     /// </summary>
     public bool Ignores(ArrivalPath path) => _hasChosen && path.IsTcp;

@@ -52,7 +52,7 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
 
     public abstract bool IsOpen { get; }
 
-    /// <summary>Where data travels while <see cref="PathChoice"/> has chosen TCP. Only valid after <see cref="IsOpen"/>.</summary>
+    /// <summary>Where data travels while TCP is chosen. Only valid after <see cref="IsOpen"/>.</summary>
     public ArrivalPath? Beside { get; protected set; }
 
     protected OutboundLink Link => link;
