@@ -107,7 +107,9 @@ internal sealed class NodeLifecycle(
         var closes = core.Outbound.Any(link => link.UsesTcp) || core.Inbound.Any(link => link.Path.IsTcp);
 
         // Any backlog may need TCP, because that can be the faster path.
-        return closes ? _shutDown ??= ShutDownAsync(hasTcp: true) : FlushAsync(_ => true);
+        return closes
+            ? _shutDown ??= ShutDownAsync(hasTcp: true)
+            : FlushAsync(link => link.HasChosenTcp || !link.Connection.IsDrained);
     }
 
     private void ShutDownIfReady()
