@@ -54,7 +54,7 @@ internal sealed class NodeWiring
         // Flows.
         Flows = new(local, Peers);
         var flowChoice = new FlowChoice(Peers, Passive);
-        var mover = new FlowMover(Flows, flowChoice, deadLetters);
+        var mover = new FlowMover(Flows, flowChoice);
 
         // Sending.
         Ways = new(Peers, flowChoice);

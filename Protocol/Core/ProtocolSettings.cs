@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp;
@@ -114,6 +115,9 @@ public record ProtocolSettings
 
     /// <summary>The receive buffer that this machine grants to a socket. Peers that send no budget probably have the same.</summary>
     internal long GrantedReceiveBuffer { get; init; } = long.MaxValue;
+
+    /// <summary>The budget that all connections with these settings share. Null: only their own limits apply.</summary>
+    internal MemoryBudget? Memory { get; init; }
 
     /// <summary>The round-trip time to assume until one is measured.</summary>
     [Setting("initial-rtt", "1 ms", "2 s")]

@@ -31,8 +31,8 @@ internal sealed class RaisedLimits(Config config)
     /// <summary>How many system messages may wait for a node.</summary>
     public int SystemMessages { get; } = Math.Max(20_000, config.GetInt("akka.remote.system-message-buffer-size"));
 
-    /// <summary>How many bytes of messages may wait for all nodes together.</summary>
-    public long Waiting { get; } = Math.Max(RemoteDefaults.MaximumWaiting, RoomFor(Largest(config, "maximum-frame-size").Bytes));
+    /// <summary>How many bytes of messages may wait for all nodes together. No setting makes the heap larger.</summary>
+    public long Waiting { get; } = RemoteDefaults.MaximumWaiting;
 
     /// <summary>How many bytes of messages all regions and proxies may hold: a sixteenth of the memory.</summary>
     public long Held => Waiting / 8;

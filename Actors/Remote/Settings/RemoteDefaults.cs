@@ -10,20 +10,19 @@ namespace ActorUdp.Remote.Settings;
 /// </summary>
 internal static class RemoteDefaults
 {
-    private const long MiB = 1 << 20;
     private const int Lanes = 16;
     private const string HandshakeTimeout = "handshake-timeout";
 
     /// <summary>
     /// How many bytes of messages may wait for all nodes together: half of the memory that the process may use. Containers limit it.
     /// </summary>
-    public static long MaximumWaiting { get; } = WaitingFor(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+    public static long MaximumWaiting { get; } = WaitingFor(TransportEnvironment.System.Heap);
 
     /// <summary>The defaults without the address.</summary>
     public static UdpSettings Settings { get; } = For(MaximumWaiting);
 
     /// <summary><see cref="MaximumWaiting"/> for a heap with so many bytes.</summary>
-    public static long WaitingFor(long heap) => Math.Max(1, heap / MiB / 2) * MiB;
+    public static long WaitingFor(long heap) => MemoryBudget.SendingOf(heap);
 
     /// <summary>The defaults if messages to all nodes together may use so many bytes.</summary>
     public static UdpSettings For(long waiting) => new()

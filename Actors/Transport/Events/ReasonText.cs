@@ -59,6 +59,7 @@ internal static class ReasonText
         UndeliveredReason.ClosedByPeer => $"{peer} has closed the connection",
         UndeliveredReason.Closed => $"{peer} didn't answer before this node closed the connection",
         UndeliveredReason.TooLarge => $"{peer} refuses a message that exceeds its actor-udp.maximum-message-size",
+        UndeliveredReason.Displaced => $"{peer} doesn't answer, and other nodes need the memory of its messages",
         _ => $"{peer} has lost the connection ({reason})",
     };
 

@@ -51,6 +51,9 @@ public enum MessageDropReason
 
     /// <summary>The handler threw an exception.</summary>
     HandlerFailed,
+
+    /// <summary>This node has failed repeatedly before it could deliver the message, for example for lack of memory.</summary>
+    ReceiverFailed,
 }
 
 /// <summary>The actors of a connection.</summary>

@@ -48,16 +48,19 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
     /// </summary>
     public bool IsExhausted => IsPostponed || _decompressed >= MaximumDecompressed;
 
+    /// <summary>How often a recipient was called. If that hasn't changed, a message may be decoded again after an exception.</summary>
+    public long Handled { get; private set; }
+
     /// <summary>A turn begins.</summary>
-    public void BeginTurn()
+    /// <returns>The postponed message, which the caller must decode first; null: there is none.</returns>
+    public InboundMessage? BeginTurn()
     {
         _decompressed = 0;
         _hasOpenedWayBack = false;
-        if (IsPostponed)
-        {
-            IsPostponed = false;
-            Decode(_postponed);
-        }
+        if (!IsPostponed)
+            return null;
+        IsPostponed = false;
+        return _postponed;
     }
 
     /// <summary>
@@ -197,6 +200,7 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
         }
         else
         {
+            link.Services.Memory.Receiving.BeforeAllocation();
             var copy = length == 0 ? payload.ToArray() : GC.AllocateUninitializedArray<byte>(length);
             if (length == 0 || TryDecompress(payload, copy))
             {
@@ -205,6 +209,7 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
                     recipient.Actor!.Tell(received, ActorRefs.NoSender);
                 else
                     TellLater(entrance, recipient.Actor!, received);
+                Handled++;
                 _delivered++;
                 _deliveredToActors++;
             }
@@ -238,8 +243,10 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
     {
         var progress = new BatchProgress();
         var following = envelope == 0 || recipient.MayPostpone ? default : link.Connection.Following;
+        Exception? failure = null;
         using (HandlerContext.Enter(handlerLock))
         {
+            Handled++;
             try
             {
                 CallInSpan(recipient.Handler!, new ReceivedBatch(heading, recipient, channel, payload, following, envelope, ref progress), traceParent);
@@ -248,7 +255,7 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
             catch (Exception e)
             {
                 // A failure in the application's handler, or in its listener for traces, affects only the message that it took last.
-                Drop(MessageDropReason.HandlerFailed, $"{heading.Name}: {e.GetType().Name}: {e.Message}", heading.Name, e);
+                failure = e;
             }
 
             // The handler may have left an activity open. The next message doesn't belong to it.
@@ -260,6 +267,10 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
             link.Connection.Take(progress.Messages, progress.Length);
             _delivered += progress.Messages;
         }
+
+        // Last, because the report needs memory. If that fails, the handler must not get its messages again.
+        if (failure is not null)
+            Drop(MessageDropReason.HandlerFailed, $"{heading.Name}: {failure.GetType().Name}: {failure.Message}", heading.Name, failure);
     }
 
     private static void CallInSpan(PayloadBatchHandler handler, ReceivedBatch batch, string? traceParent)

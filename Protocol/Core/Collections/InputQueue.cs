@@ -59,6 +59,13 @@ internal sealed class InputQueue<T>
         end = oldest;
     }
 
+    /// <summary>Returns the oldest collected input, which stays in the queue.</summary>
+    public bool TryPeek([MaybeNullWhen(false)] out T input)
+    {
+        input = _collected is { } node ? node.Input : default;
+        return _collected is not null;
+    }
+
     /// <summary>Takes the oldest collected input.</summary>
     public bool TryTake([MaybeNullWhen(false)] out T input)
     {

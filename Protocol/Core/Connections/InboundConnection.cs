@@ -22,6 +22,7 @@ internal sealed class InboundConnection
     private readonly Features _features;
     private readonly ResetToken _resetToken;
     private readonly long _idleTimeout;
+    private readonly StalledMessages _stalled;
     private readonly ReceivedPackets _received = new();
     private readonly ReceiveLanes _lanes;
     private readonly AckSchedule _acks;
@@ -81,6 +82,7 @@ internal sealed class InboundConnection
         _resetToken = resetToken;
         _idleTimeout = MonotonicNanos.ToNanos(settings.IdleTimeout);
         _lanes = new ReceiveLanes(settings, peer.OrdinaryLanes);
+        _stalled = new StalledMessages(_lanes, MonotonicNanos.ToNanos(settings.UnreachableTimeout));
         _acks = new AckSchedule(settings.AckEveryPackets, MonotonicNanos.ToNanos(settings.MaximumAckDelay));
         _path = new PathValidation(path, newToken ?? (() => 0));
         _lastReceivedAt = _now = now.Value;
@@ -137,6 +139,9 @@ internal sealed class InboundConnection
         set => _lanes.IsPaused = value;
     }
 
+    /// <summary>Its part of the node's budget. Whoever discards the connection closes it. Any thread.</summary>
+    public ConnectionMemory Memory => _lanes.Memory;
+
     /// <summary>Gets the first bytes of a large message, and says whether the application keeps a part of it.</summary>
     public Separator? Separate
     {
@@ -169,8 +174,9 @@ internal sealed class InboundConnection
     internal long UnreliableBuffered => _lanes.Unreliable.Buffered;
 
     /// <summary>When <see cref="OnTimeout"/> must be called, or null.</summary>
-    public MonotonicNanos? NextTimeout =>
-        _isEnded ? null : new MonotonicNanos(Deadline.Earliest(_acks.Deadline, _endsAt, _lastReceivedAt + _idleTimeout));
+    public MonotonicNanos? NextTimeout => _isEnded
+        ? null
+        : new MonotonicNanos(Deadline.Earliest(_acks.Deadline, _endsAt, _lastReceivedAt + _idleTimeout, _stalled.NextTimeout));
 
     /// <summary>Writes the Welcome, also in response to a repeated Hello.</summary>
     /// <param name="target">At least <see cref="Datagram.HelloMinimumSize"/> bytes.</param>
@@ -184,7 +190,7 @@ internal sealed class InboundConnection
         DatagramSize = (ushort)_settings.LargestDatagram,
         Compression = Compression,
         Features = _features,
-        MaximumMessageSize = (uint)_settings.MaximumMessageSize,
+        MaximumMessageSize = (uint)_lanes.MaximumMessage,
         InitialWindow = (uint)_lanes.InitialWindow,
         ConnectionId = LocalConnectionId,
         Uid = _uid,
@@ -250,6 +256,11 @@ internal sealed class InboundConnection
         else if (now.Value - _lastReceivedAt >= _idleTimeout)
         {
             _events.Enqueue(new InboundEvent { Kind = InboundEventKind.IdleTimeout });
+            End();
+        }
+        else if (_stalled.OnTimeout(now.Value))
+        {
+            _events.Enqueue(new InboundEvent { Kind = InboundEventKind.Stalled });
             End();
         }
     }
@@ -409,7 +420,6 @@ internal sealed class InboundConnection
             _largestReceivedAt = _now;
             _path.OnNewestPacket(path, _now);
         }
-        _received.Add(number);
         var isAckEliciting = false;
         var frames = new FrameReader(body);
         while (frames.TryNext(out var frame, out _))
@@ -417,6 +427,9 @@ internal sealed class InboundConnection
             isAckEliciting |= frame.IsAckEliciting;
             Apply(frame);
         }
+
+        // Only what is stored is acknowledged. After an exception, the packet counts as lost, and its data is sent again.
+        _received.Add(number);
         if (isAckEliciting)
             _acks.OnPacket(isInOrder, header.AckThreshold, header.AckPatience, _now);
     }
@@ -427,6 +440,7 @@ internal sealed class InboundConnection
         {
             case FrameType.Stream:
                 HasReceivedMessages = true;
+                _stalled.OnSending(_now);
                 _lanes[frame.Lane].Write((long)frame.Offset, frame.Data);
                 _lanes.OnArrival(frame.Lane);
                 break;
@@ -435,6 +449,7 @@ internal sealed class InboundConnection
                 _lanes.Unreliable.Add(frame.Data);
                 break;
             case FrameType.Blocked:
+                _stalled.OnSending(_now);
                 var lane = _lanes[frame.Lane];
                 lane.Window.OnSenderBlocked((long)frame.Offset, lane.Consumed, lane.Unread);
                 SendAllWindows();
@@ -514,7 +529,7 @@ internal sealed class InboundConnection
 
     private void End()
     {
-        _isEnded = true;
         _events.Enqueue(new InboundEvent { Kind = InboundEventKind.Ended });
+        _isEnded = true;
     }
 }

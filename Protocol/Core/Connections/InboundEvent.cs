@@ -16,6 +16,9 @@ internal enum InboundEventKind : byte
     /// <summary>Nothing was received for the idle timeout. <c>Ended</c> follows.</summary>
     IdleTimeout,
 
+    /// <summary>The dialer has stopped within a message whose memory other connections need. <c>Ended</c> follows.</summary>
+    Stalled,
+
     /// <summary>The connection has ended. Drop it after polling its messages.</summary>
     Ended,
 }

@@ -249,6 +249,12 @@ internal sealed partial class OutboundConnection
     /// <param name="lane">The lane.</param>
     public ByteLog QueueOf(int lane) => _logs[lane];
 
+    /// <summary>The sum of <see cref="QueuedBytes"/> for all reliable lanes.</summary>
+    public long AllQueuedBytes => _logs.Sum(static log => log.QueuedBytes);
+
+    /// <summary>Its part of the node's budget. Whoever discards the connection closes it. Any thread.</summary>
+    public QueueMemory Memory => _lanes.Memory;
+
     /// <summary>Bytes of memory that the send queues keep for reuse.</summary>
     internal long SpareBytes => _logs.Sum(log => log.SpareBytes);
 

@@ -39,6 +39,11 @@ internal sealed class QueueWatch
                 Raise(events, i, isHigh: true);
             if (!_isHigh[i] || queued > _low[i])
                 continue;
+
+            // While the node has little memory, a queue is full below its low watermark.
+            if (_lanes[i].Log.IsFull)
+                continue;
+
             // A message that is refused after this line wakes the owner again. For earlier ones, this is the event.
             Volatile.Write(ref _wasFull[i], false);
             Raise(events, i, isHigh: false);

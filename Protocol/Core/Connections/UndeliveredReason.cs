@@ -29,4 +29,7 @@ public enum UndeliveredReason : byte
     /// queue of its channel.
     /// </summary>
     TooLarge,
+
+    /// <summary>The peer was unreachable, and other peers needed the memory of its send queues.</summary>
+    Displaced,
 }

@@ -53,6 +53,9 @@ internal abstract class Outbox<T>(int lanes)
     /// <summary>For how many messages the lanes have memory.</summary>
     public int Capacity => _lanes.Sum(lane => lane.Capacity);
 
+    /// <summary>Whether any lane is paused.</summary>
+    protected bool HasPause => _pauses.AsSpan().ContainsAnyExcept(0);
+
     /// <summary>The first message of each lane that has one, and isn't paused.</summary>
     protected IEnumerable<Waiting<T>> Firsts =>
         Owner.Checked(_lanes).Where((lane, index) => lane.Count > 0 && _pauses[index] == 0).Select(lane => lane.Peek());
@@ -87,15 +90,21 @@ internal abstract class Outbox<T>(int lanes)
         Owner.Check();
         long? newest = null;
         _arrivals.Collect(closes);
-        while (_arrivals.TryTake(out var arrival))
+        while (_arrivals.TryPeek(out var arrival))
         {
             if (arrival.Input is { } input)
             {
+                _arrivals.TryTake(out _);
                 Run(input, now);
                 continue;
             }
+
+            // If an allocation fails, the message stays among the arrivals.
+            var lane = _lanes[arrival.Entry.Lane];
+            lane.EnsureCapacity(lane.Count + 1);
             OnArrived(arrival.Entry);
-            _lanes[arrival.Entry.Lane].Enqueue(arrival.Entry with { Order = ++_order });
+            _arrivals.TryTake(out _);
+            lane.Enqueue(arrival.Entry with { Order = ++_order });
             newest = arrival.Entry.Since;
         }
         return newest;
@@ -117,7 +126,8 @@ internal abstract class Outbox<T>(int lanes)
     /// <summary>Takes messages out, in the order of sending.</summary>
     public List<Waiting<T>> Remove(Func<Waiting<T>, bool> includes)
     {
-        List<Waiting<T>> removed = [];
+        // If the list had to grow, a failure would leave a lane out of order.
+        var removed = new List<Waiting<T>>(_lanes.Sum(lane => lane.Count));
         foreach (var lane in Owner.Checked(_lanes))
         {
             for (var left = lane.Count; left > 0; left--)
@@ -175,10 +185,18 @@ internal abstract class Outbox<T>(int lanes)
     private bool TryAdd(in Waiting<T> waiting, Action<MonotonicNanos>? input)
     {
         Interlocked.Increment(ref _counts[waiting.Lane]);
-        var isAdded = _arrivals.TryAdd((waiting, input), out var isFirst);
-        if (!isAdded)
-            Interlocked.Decrement(ref _counts[waiting.Lane]);
-        else if (isFirst)
+        var isAdded = false;
+        var isFirst = false;
+        try
+        {
+            isAdded = _arrivals.TryAdd((waiting, input), out isFirst);
+        }
+        finally
+        {
+            if (!isAdded)
+                Interlocked.Decrement(ref _counts[waiting.Lane]);
+        }
+        if (isAdded && isFirst)
             Wake();
         return isAdded;
     }
@@ -228,7 +246,7 @@ internal abstract class Outbox<T>(int lanes)
     private Queue<Waiting<T>>? EarliestLane()
     {
         Queue<Waiting<T>>? earliest = null;
-        foreach (var lane in _pauses.AsSpan().ContainsAnyExcept(0) ? [] : _lanes)
+        foreach (var lane in HasPause ? [] : _lanes)
         {
             if (lane.Count > 0 && (earliest is null || lane.Peek().Order < earliest.Peek().Order))
                 earliest = lane;

@@ -32,10 +32,14 @@ internal sealed class ByteLog
     private const int MinimumSegmentSize = 4 << 10;
     private const int MaximumSpareSegments = 1_024;
 
+    // A log takes messages below this size, whatever the other logs of the node hold.
+    private const int LeastCapacity = SegmentState.MaximumSize;
+
     private readonly Lock _lock = new();
     private readonly long _capacity;
     private readonly long _highWatermark;
     private readonly int _maximumMessage;
+    private readonly QueueMemory _memory;
 
     // Free segments with their memory, guarded by the lock. Without them, each new segment would rent memory from the pool.
     private readonly Stack<LogSegment> _spares = new();
@@ -65,24 +69,29 @@ internal sealed class ByteLog
     /// <param name="capacity">The limit in bytes, including headers. The last accepted message may exceed it.</param>
     /// <param name="highWatermark">The high watermark as a share of the capacity.</param>
     /// <param name="maximumMessage">The largest message in bytes.</param>
-    public ByteLog(long capacity, double highWatermark, int maximumMessage = int.MaxValue)
+    /// <param name="memory">Counts its memory. Null: it belongs to no node.</param>
+    public ByteLog(long capacity, double highWatermark, int maximumMessage = int.MaxValue, QueueMemory? memory = null)
     {
+        _memory = memory ?? new(MemoryBudget.Unlimited().Sending);
         _maximumMessage = maximumMessage;
         _conditions = new LogConditions(0, maximumMessage);
         _capacity = capacity;
         _highWatermark = (long)(capacity * highWatermark);
-        _tail = new LogSegment();
+        _tail = new LogSegment(_memory);
         _reader = new LogReader(_tail);
     }
+
+    /// <summary>Whether it has its whole capacity, also if the node's send queues are full.</summary>
+    public bool IsUrgent { get; init; }
 
     /// <summary>Bytes that are queued, or sent and not acknowledged. Any thread; approximate while producers run.</summary>
     public long QueuedBytes => Math.Max(0, ReservedEnd.Offset - Volatile.Read(ref _freed));
 
     /// <summary>Whether the high watermark is reached. Any thread; approximate while producers run.</summary>
-    public bool IsHigh => QueuedBytes >= _highWatermark;
+    public bool IsHigh => QueuedBytes >= Math.Min(_highWatermark, CapacityNow);
 
     /// <summary>Whether new messages are refused. Any thread; approximate while producers run.</summary>
-    public bool IsFull => QueuedBytes >= _capacity;
+    public bool IsFull => QueuedBytes >= CapacityNow;
 
     /// <summary>The revision that messages may require; see <see cref="Revise"/>. Any thread.</summary>
     public long Revision => Volatile.Read(ref _revision);
@@ -101,6 +110,8 @@ internal sealed class ByteLog
 
     /// <summary>Whether all accepted messages are freed or dropped. Owner only.</summary>
     public bool IsEmpty => ReservedEnd.Offset == _freed;
+
+    private long CapacityNow => _memory.Node.AreQueuesFull && !IsUrgent ? Math.Min(_capacity, LeastCapacity) : _capacity;
 
     /// <summary>The end of the reserved records at some moment during the call. Any thread.</summary>
     private LogPosition ReservedEnd
@@ -418,7 +429,7 @@ internal sealed class ByteLog
         {
             var state = _tail.State;
             var queued = _tail.EndAt(state).Offset - Volatile.Read(ref _freed);
-            if (queued >= _capacity)
+            if (queued >= CapacityNow)
                 return Refuse(SendResult.BackPressured, out reservation);
             if (!request.IsSmall)
             {
@@ -445,7 +456,7 @@ internal sealed class ByteLog
     /// <summary>Adds a segment for a message after the last one, which must be closed.</summary>
     private void AddSegment(scoped in LogRequest request)
     {
-        var segment = _spares.TryPop(out var spare) ? spare : new LogSegment();
+        var segment = _spares.TryPop(out var spare) ? spare : new LogSegment(_memory);
         _unused = Math.Min(_unused, _spares.Count);
         var state = _tail.State;
         var end = _tail.EndAt(state);
@@ -469,7 +480,7 @@ internal sealed class ByteLog
         var state = head.State;
         if (head.Start + head.DedicatedSize <= _freed)
             head.ReleaseBorrowed();
-        if (head.DedicatedSize > LogSegment.MaximumPooledSize)
+        if (head.DedicatedSize > LogSegment.MaximumPooledSize || !_memory.Node.KeepsSpares)
         {
             Trim();
             return;
@@ -492,7 +503,8 @@ internal sealed class ByteLog
         while (_reader.TryRemoveHead(_freed) is { } segment)
         {
             segment.Clear();
-            if (_spares.Count < MaximumSpareSegments && segment.State.CanBeReused)
+            var isWanted = _spares.Count < MaximumSpareSegments && _memory.Node.KeepsSpares;
+            if (isWanted && segment.State.CanBeReused)
                 _spares.Push(segment);
             else
                 segment.ReleaseMemory();

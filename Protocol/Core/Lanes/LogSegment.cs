@@ -7,7 +7,8 @@ namespace ActorUdp.Protocol;
 /// Segments are reused; each use is a new generation (<see cref="SegmentState"/>). The description doesn't change within a
 /// generation.
 /// </summary>
-internal sealed class LogSegment
+/// <param name="memory">Counts its buffer, and what it borrows.</param>
+internal sealed class LogSegment(QueueMemory memory)
 {
     /// <summary>
     /// Larger arrays are not pooled, because the pool would round their size up to a power of two and keep them.
@@ -121,9 +122,14 @@ internal sealed class LogSegment
         in LogPosition start, in LogConditions conditions, int size, int payload, ReadOnlyMemory<byte> borrowed)
     {
         Allocate(size - borrowed.Length);
+        memory.Node.Shared.Add(borrowed);
         Describe(start, conditions, payload);
         if (!borrowed.IsEmpty)
-            (_borrowed, _borrowedAt) = (borrowed, size - borrowed.Length);
+        {
+            _borrowed = borrowed;
+            _borrowedAt = size - borrowed.Length;
+            memory.Add(borrowed.Length);
+        }
         Capacity = size;
         Buffer[0] = 0;
         _dirty = Buffer.Length;
@@ -153,17 +159,28 @@ internal sealed class LogSegment
     }
 
     /// <summary>Releases borrowed memory.</summary>
-    public void ReleaseBorrowed() => (_borrowed, _borrowedAt) = (default, int.MaxValue);
+    public void ReleaseBorrowed()
+    {
+        if (_borrowed.IsEmpty)
+            return;
+        memory.Node.Shared.Remove(_borrowed);
+        memory.Add(-_borrowed.Length);
+        _borrowed = default;
+        _borrowedAt = int.MaxValue;
+    }
 
     /// <summary>Releases all memory of a closed segment.</summary>
     public void ReleaseMemory()
     {
         ReleaseBorrowed();
-        if (Buffer.Length is > 0 and <= MaximumPooledSize)
-            ArrayPool<byte>.Shared.Return(Buffer);
+        var unused = Buffer;
         Buffer = [];
         Capacity = 0;
         _dirty = 0;
+        if (unused.Length > 0)
+            memory.Add(-unused.Length);
+        if (unused.Length is > 0 and <= MaximumPooledSize)
+            ArrayPool<byte>.Shared.Return(unused);
     }
 
     private void Describe(in LogPosition start, in LogConditions conditions, int largestMessage)
@@ -184,7 +201,9 @@ internal sealed class LogSegment
         if (Buffer.Length >= size && Buffer.Length / MaximumOversize <= size)
             return;
         ReleaseMemory();
+        memory.Node.BeforeAllocation();
         Buffer = size <= MaximumPooledSize ? ArrayPool<byte>.Shared.Rent(size) : GC.AllocateUninitializedArray<byte>(size);
+        memory.Add(Buffer.Length);
         _dirty = Buffer.Length;
     }
 }

@@ -25,14 +25,18 @@ internal sealed class SendLanes : IRecoverySink
         _ordinaryLanes = settings.OrdinaryLanes;
         _streams = new LaneSender[settings.LaneCount];
         Logs = new ByteLog[settings.LaneCount];
+        Memory = new((settings.Memory ?? MemoryBudget.Unlimited()).Sending);
         for (var lane = 0; lane < _streams.Length; lane++)
         {
-            Logs[lane] = new ByteLog(settings.SendQueueOf(lane), settings.HighWatermark, settings.MaximumMessageSizeOf(lane));
+            Logs[lane] = new ByteLog(settings.SendQueueOf(lane), settings.HighWatermark, settings.MaximumMessageSizeOf(lane), Memory)
+            {
+                IsUrgent = lane == LaneIds.Control,
+            };
             _streams[lane] = new LaneSender(lane, Logs[lane]);
         }
         _control = _streams[LaneIds.Control];
         _bulk = _streams[LaneIds.Bulk];
-        _unreliable = new UnreliableSender(new ByteLog(settings.UnreliableSendQueue, settings.HighWatermark));
+        _unreliable = new UnreliableSender(new ByteLog(settings.UnreliableSendQueue, settings.HighWatermark, memory: Memory));
         _scheduler = new PriorityScheduler(_ordinaryLanes, settings.BulkShare, settings.DatagramSize);
     }
 
@@ -40,6 +44,9 @@ internal sealed class SendLanes : IRecoverySink
 
     /// <summary>The send queues of the reliable lanes.</summary>
     public ByteLog[] Logs { get; }
+
+    /// <summary>What all its logs use of the node's budget.</summary>
+    public QueueMemory Memory { get; }
 
     public bool IsCloseAcknowledged { get; private set; }
 

@@ -6,7 +6,7 @@ namespace ActorUdp.Protocol;
 /// Stores received bytes by their offset, in pooled chunks that exist only where bytes have arrived. The caller ensures that all
 /// offsets are within one window above the released bytes.
 /// </summary>
-internal sealed class ChunkBuffer
+internal sealed class ChunkBuffer(ReceiveMemory? memory = null)
 {
     public const int ChunkSize = 1 << Shift;
 
@@ -71,9 +71,9 @@ internal sealed class ChunkBuffer
             var slot = (int)(_firstChunk & (_chunks.Length - 1));
             if (_chunks[slot] is not { } chunk)
                 continue;
-            ChunkPool.Return(chunk);
             _chunks[slot] = null;
             Held -= ChunkSize;
+            ChunkPool.Return(chunk);
         }
         _firstChunk = all ? until : Math.Max(_firstChunk, until);
         if (all)
@@ -89,12 +89,15 @@ internal sealed class ChunkBuffer
         var slot = (int)(number & (_chunks.Length - 1));
         if (_chunks[slot] is { } chunk)
             return chunk;
+        memory?.BeforeAllocation();
+        var rented = ChunkPool.Rent();
         Held += ChunkSize;
-        return _chunks[slot] = ChunkPool.Rent();
+        return _chunks[slot] = rented;
     }
 
     private void Grow()
     {
+        memory?.BeforeAllocation();
         var grown = new byte[Math.Max(4, _chunks.Length * 2)][];
         for (var i = 0; i < _chunks.Length; i++)
         {
@@ -116,7 +119,9 @@ internal static class ChunkPool
     private const int Maximum = (16 << 20) / ChunkBuffer.ChunkSize;
 
     private static readonly Lock _gate = new();
-    private static readonly Stack<byte[]> _spare = [];
+
+    // It never grows, so returning a chunk can't fail.
+    private static readonly Stack<byte[]> _spare = new(Maximum);
 
     // The lowest number of spare chunks since the last full garbage collection.
     private static int _unneeded;
@@ -152,7 +157,6 @@ internal static class ChunkPool
             for (; _unneeded > 0; _unneeded--)
                 _spare.Pop();
             _unneeded = _spare.Count;
-            _spare.TrimExcess();
         }
     }
 

@@ -4,7 +4,7 @@ namespace ActorUdp.Protocol;
 
 /// <summary>
 /// The receiving side of one reliable lane: accepts stream data in any order, and returns whole messages in order. It holds at
-/// most one window of data, one message in assembly, and a limited number of gaps.
+/// most one window of data, one message in assembly, and a limited number of gaps. If an allocation fails, the call can be repeated.
 /// </summary>
 internal sealed class LaneReassembly
 {
@@ -14,14 +14,19 @@ internal sealed class LaneReassembly
     /// </summary>
     public const int MaximumHoles = 1_024;
 
-    private readonly ChunkBuffer _chunks = new();
+    /// <summary>A large message is begun when so many of its bytes are there. Nearly all headers are shorter.</summary>
+    private const int Beginning = 1 << 10;
+
+    private readonly ChunkBuffer _chunks;
     private readonly RangeSet _ahead = new();
-    private readonly MessageAssembly _assembly = new();
+    private readonly MessageAssembly _assembly;
+    private readonly LaneMemory _budget;
     private readonly AssemblyMemory _memory;
     private readonly int _maximumMessage;
     private long _contiguous;
     private long _consumed;
     private bool _holdsPayload;
+    private bool _holdsAssembled;
     private byte[] _head = [];
 
     // The chunk that contains the last message, and its number.
@@ -31,9 +36,13 @@ internal sealed class LaneReassembly
     // The next message has waited for memory since this number of completed messages.
     private long _waitingSince = -1;
 
-    public LaneReassembly(int initialWindow, int maximumWindow, int maximumMessage, AssemblyMemory? memory = null)
+    public LaneReassembly(
+        int initialWindow, int maximumWindow, int maximumMessage, AssemblyMemory? memory = null, LaneMemory? budget = null)
     {
-        Window = new ReceiveWindow(initialWindow, maximumWindow);
+        _budget = budget ?? LaneMemory.Unlimited();
+        _chunks = new(_budget.Node);
+        _assembly = new(_budget.Node);
+        Window = new ReceiveWindow(initialWindow, maximumWindow, _budget.Connection);
         _maximumMessage = maximumMessage;
         _memory = memory ?? new AssemblyMemory(long.MaxValue);
         _memory.Add(_assembly);
@@ -121,6 +130,8 @@ internal sealed class LaneReassembly
             return false;
         if (_assembly.IsActive)
             return TryAssemble(out payload);
+        if (_budget.IsWaiting)
+            return false;
         var available = _contiguous - _consumed;
         if (!TryReadHeader(available, out var length, out var headerLength))
             return false;
@@ -157,6 +168,8 @@ internal sealed class LaneReassembly
     /// <summary>Releases the memory of the last message.</summary>
     public void Release()
     {
+        if (_holdsAssembled)
+            ReleaseAssembled();
         if (!_holdsPayload)
             return;
         _holdsPayload = false;
@@ -237,21 +250,7 @@ internal sealed class LaneReassembly
         // that is large compared to the window is therefore moved out. Otherwise, its rest could never be sent.
         var fitsChunk = length == 0 || start / ChunkBuffer.ChunkSize == (end - 1) / ChunkBuffer.ChunkSize;
         if (!fitsChunk || (end > _contiguous && length > Window.Size / 4))
-        {
-            if (!_memory.HasRoomFor(_assembly, length))
-            {
-                _waitingSince = _memory.Completed;
-                return false;
-            }
-            var (head, mayBeRented) = length < ChunkBuffer.ChunkSize || _contiguous == start || separate is null
-                ? default
-                : separate(Lane, _chunks.Slice(start, (int)Math.Min(length, _contiguous - start)).Span);
-            _head = head == 0 ? [] : new byte[head];
-            _chunks.Read(start, _head);
-            Consume(start + head);
-            _assembly.Begin(length - head, isKept: head > 0, mayBeRented);
-            return TryAssemble(out payload);
-        }
+            return TryBegin(start, length, separate) && TryAssemble(out payload);
         if (end > _contiguous)
             return false;
         if (length > 0)
@@ -262,6 +261,53 @@ internal sealed class LaneReassembly
         }
         Consume(end);
         return true;
+    }
+
+    private bool TryBegin(long start, int length, Separator? separate)
+    {
+        var isLarge = length >= ChunkBuffer.ChunkSize;
+        var arrived = _contiguous - start;
+
+        // After the end of the connection, the rest of a message never comes.
+        var needed = _budget.Connection.IsClosed ? length : Beginning;
+        if (isLarge && arrived < needed)
+            return false;
+        if (!_memory.HasRoomFor(_assembly, length))
+        {
+            _waitingSince = _memory.Completed;
+            return false;
+        }
+        if (isLarge && !_budget.Node.TryAdmit(_budget, length))
+        {
+            _assembly.Release();
+            return false;
+        }
+        var (head, mayBeRented) = isLarge && separate is not null ? Separate(start, length, separate) : default;
+        _head = head == 0 ? [] : new byte[head];
+        _chunks.Read(start, _head);
+
+        // The pool would round the buffer up, and keep it outside the budget.
+        _assembly.Begin(length - head, isKept: head > 0 || _budget.IsInReserve, mayBeRented);
+        Consume(start + head);
+        return true;
+    }
+
+    private Separation Separate(long start, int length, Separator separate)
+    {
+        var inChunk = _chunks.Slice(start, (int)Math.Min(length, _contiguous - start)).Span;
+        if (inChunk.Length >= Beginning)
+            return separate(Lane, inChunk);
+        Span<byte> beginning = stackalloc byte[Beginning];
+        _chunks.Read(start, beginning);
+        return separate(Lane, beginning);
+    }
+
+    // Whoever has taken the message counts it from now on.
+    private void ReleaseAssembled()
+    {
+        _holdsAssembled = false;
+        if (_budget.Admitted > 0)
+            _budget.Node.Dismiss(_budget);
     }
 
     private bool TryAssemble(out ReadOnlyMemory<byte> payload)
@@ -279,6 +325,7 @@ internal sealed class LaneReassembly
             return false;
         }
         payload = _assembly.Complete();
+        _holdsAssembled = true;
         Head = _head;
         _memory.OnCompleted();
         return true;
@@ -293,22 +340,42 @@ internal sealed class LaneReassembly
 
 /// <summary>
 /// Flow control for one lane. The limit follows what the application consumes. The window doubles when the
-/// sender reports that it is blocked although the application keeps up.
+/// sender reports that it is blocked although the application keeps up. It halves while the node has little memory for windows.
 /// </summary>
-internal sealed class ReceiveWindow(int initialSize, int maximumSize)
+internal sealed class ReceiveWindow
 {
+    /// <summary>A window only grows to this part of the node's free memory, and shrinks above twice as much.</summary>
+    private const int FreePart = 4;
+
+    /// <summary>Each lane has so much, whatever the budget is.</summary>
+    private const int Least = ChunkBuffer.ChunkSize;
+
     /// <summary>Each new limit is sent this many times, because these datagrams are not acknowledged.</summary>
     private const int AnnouncementsPerLimit = 3;
 
+    private readonly int _maximumSize;
+    private readonly ConnectionMemory _memory;
+    private long _counted = Least;
     private int _announcementsLeft;
     private bool _isSenderBlocked;
     private long _grownLimit;
 
+    public ReceiveWindow(int initialSize, int maximumSize, ConnectionMemory? memory = null)
+    {
+        _maximumSize = maximumSize;
+        _memory = memory ?? LaneMemory.Unlimited().Connection;
+        Size = initialSize;
+        Limit = initialSize;
+        Count(consumed: 0);
+    }
+
     /// <summary>Window size in bytes.</summary>
-    public int Size { get; private set; } = initialSize;
+    public int Size { get; private set; }
 
     /// <summary>The last announced limit. Data beyond it is rejected.</summary>
-    public long Limit { get; private set; } = initialSize;
+    public long Limit { get; private set; }
+
+    private long Affordable => _memory.Node.FreeForWindows / FreePart;
 
     /// <summary>Whether the next acknowledgement should include the limit.</summary>
     public bool ShouldAnnounce(long consumed) => _announcementsLeft > 0 || Gain(consumed) >= Size / 16;
@@ -321,7 +388,10 @@ internal sealed class ReceiveWindow(int initialSize, int maximumSize)
     {
         if (Gain(consumed) > 0)
         {
-            Limit = consumed + Size;
+            if (Size > Least && Size > 2 * Affordable)
+                Size = Math.Max(Size / 2, Least);
+            Limit = Math.Max(Limit, consumed + Size);
+            Count(consumed);
             _announcementsLeft = AnnouncementsPerLimit;
             _isSenderBlocked = false;
         }
@@ -341,10 +411,23 @@ internal sealed class ReceiveWindow(int initialSize, int maximumSize)
     public void OnSenderBlocked(long limit, long consumed, long unread)
     {
         _isSenderBlocked |= limit >= Limit;
-        if (limit < _grownLimit || unread > Size / 2 || Size == maximumSize)
+        if (limit < _grownLimit || unread > Size / 2 || Size == _maximumSize)
             return;
-        Size = (int)Math.Min(Size * 2L, maximumSize);
+        var doubled = (int)Math.Min(Size * 2L, _maximumSize);
+        if (doubled > Affordable)
+            return;
+        Size = doubled;
         _grownLimit = consumed + Size;
+        Count(consumed);
+    }
+
+    // A limit can't be taken back, so a window that has shrunk counts until the sender has used it.
+    private void Count(long consumed)
+    {
+        var promised = Math.Max(Size, Limit - consumed);
+        if (promised != _counted)
+            _memory.AddWindows(promised - _counted);
+        _counted = promised;
     }
 
     private long Gain(long consumed) => consumed + Size - Limit;

@@ -7,7 +7,7 @@ namespace ActorUdp.Protocol;
 /// Assembles a message that spans several chunks. The buffer grows with the received data, not with the announced length. It is
 /// reused until the lane is idle.
 /// </summary>
-internal sealed class MessageAssembly
+internal sealed class MessageAssembly(ReceiveMemory memory)
 {
     // Larger buffers are rarely reused, so the pool doesn't keep them.
     private const int PooledMaximum = 16 << 20;
@@ -16,6 +16,9 @@ internal sealed class MessageAssembly
     private const int HandedOverMaximum = 64 << 10;
 
     private const int FirstSize = ChunkBuffer.ChunkSize * 2;
+
+    // While the buffer grows, the old one exists, too. So the last step begins from at most this part of the message.
+    private const int LastStep = 8;
 
     private byte[] _buffer = [];
     private bool _isKept;
@@ -88,8 +91,9 @@ internal sealed class MessageAssembly
     {
         if (IsActive || _buffer.Length == 0)
             return;
-        Return(_buffer);
+        var unused = _buffer;
         _buffer = [];
+        Return(unused);
     }
 
     private static void Return(byte[] buffer)
@@ -101,12 +105,16 @@ internal sealed class MessageAssembly
     private void Grow(int needed)
     {
         var size = (int)Math.Min(_length, Math.Max(Math.Max(needed, _last), Math.Max(FirstSize, _filled * 2L)));
+        if (size > _length / LastStep)
+            size = _length;
+        memory.BeforeAllocation();
         var grown = size <= PooledMaximum && !_isExact
             ? ArrayPool<byte>.Shared.Rent(size)
             : GC.AllocateUninitializedArray<byte>(size);
         _buffer.AsSpan(0, _filled).CopyTo(grown);
-        if (!_isExact)
-            Return(_buffer);
+        var outgrown = _buffer;
         _buffer = grown;
+        if (!_isExact)
+            Return(outgrown);
     }
 }

@@ -34,7 +34,10 @@ internal sealed class ReceiveLanes
     {
         _ordinaryLanes = ordinaryLanes;
         _streams = new LaneReassembly[LaneIds.FirstOrdinary + ordinaryLanes];
-        InitialWindow = ShareOf(settings.InitialWindow, settings.LaneCount);
+        var node = (settings.Memory ?? MemoryBudget.Unlimited()).Receiving;
+        Memory = new(node, _streams.Length);
+        MaximumMessage = Math.Min(settings.MaximumMessageSize, node.LargestMessage);
+        InitialWindow = node.InitialWindow(ShareOf(settings.InitialWindow, settings.LaneCount), _streams.Length);
         var maximumWindow = ShareOf(settings.MaximumWindow, settings.LaneCount);
         // Control messages don't wait until a large message of another lane is complete.
         long largest = MessageAssembly.BufferSize(settings.MaximumMessageSize);
@@ -43,12 +46,20 @@ internal sealed class ReceiveLanes
         for (var i = 0; i < _streams.Length; i++)
         {
             var memory = i == LaneIds.Control ? ofControl : ofOthers;
-            _streams[i] = new LaneReassembly(InitialWindow, maximumWindow, settings.MaximumMessageSize, memory) { Lane = i };
+            _streams[i] = new LaneReassembly(InitialWindow, maximumWindow, MaximumMessage, memory, Memory[i]) { Lane = i };
         }
         _unreliable = new UnreliableInbox(settings.UnreliableReceiveQueue);
     }
 
     public int Count => _streams.Length;
+
+    public ConnectionMemory Memory { get; }
+
+    /// <summary>The largest message in bytes that the settings and the node's memory allow.</summary>
+    public int MaximumMessage { get; }
+
+    /// <summary>Whether a begun message needs more data from the peer.</summary>
+    public bool AwaitsRest => Array.Exists(_streams, static stream => stream.AwaitsRest);
 
     /// <summary>The initial window of each lane, in bytes.</summary>
     public int InitialWindow { get; }

@@ -63,7 +63,7 @@ public sealed class DotNettyNodeSpec : NodesSpec
         RemoteNode a = Start("a", Remoting.Udp, UdpOnly, firewall: firewall), b = Start("b", Remoting.Udp, UdpOnly);
         var probe = b.Probe("target");
         var deadLetters = a.Subscribe(typeof(AllDeadLetters));
-        a.System.ActorOf(Props.Create<Heavy>(new string('x', 100_000)).WithDeploy(new Deploy(new RemoteScope(b.Address))));
+        a.System.ActorOf(Props.Create<Heavy>(new string('x', 300_000)).WithDeploy(new Deploy(new RemoteScope(b.Address))));
         a.Provider.ResolveActorRef($"{b.Address}/system/target").Tell("later");
         var peer = NodeWiring.Of(a.System)!.Peers.Of(b.Address);
         var moved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -12,7 +12,7 @@ public sealed class SlowSubscriberSpec : NodesSpec
     public async Task Dead_letters_count_as_waiting_messages_until_they_are_published()
     {
         // So many messages fit into the limit.
-        const int Fitting = 34;
+        const int Fitting = 102;
         using var ports = new ClosedPorts();
         var a = Start("a", Remoting.Udp, "actor-udp.send-queue.overflow = 1 MiB\nakka.remote.retry-gate-closed-for = 100 ms");
         var remoting = NodeWiring.Of(a.System)!;

@@ -49,7 +49,7 @@ public sealed class SmallHeapSpec
     }
 
     [Fact]
-    public async Task Waiting_objects_count_three_times_their_payload_and_the_rest_become_dead_letters()
+    public async Task Waiting_messages_count_their_bytes_and_the_rest_become_dead_letters()
     {
         const string Small = $"{UdpOnly}\nactor-udp.send-queue.overflow = 1 MiB\nakka.remote.flush-wait-on-shutdown = 100 ms";
         await using RemoteNode a = RemoteNode.Start("a", settings: Small, firewall: new Firewall { IsClosed = true }), b = RemoteNode.Start("b", settings: UdpOnly);
@@ -60,7 +60,7 @@ public sealed class SmallHeapSpec
             target.Tell($"{i}".PadRight(10_000));
 
         var first = await deadLetters.ExpectMsgAsync<DeadLetter>(TimeSpan.FromSeconds(60));
-        Assert.InRange(int.Parse((string)first.Message, CultureInfo.InvariantCulture), 30, 35);
+        Assert.InRange(int.Parse((string)first.Message, CultureInfo.InvariantCulture), 100, 103);
     }
 
     [Fact]

@@ -3,7 +3,7 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>Moves waiting messages from the peer of an address to flows, so that no new message overtakes them.</summary>
-internal sealed class FlowMover(FlowTable table, FlowChoice choice, DeadLetterLog deadLetters)
+internal sealed class FlowMover(FlowTable table, FlowChoice choice)
 {
     /// <summary>Lets messages use flows, first the waiting ones. Only the turn of the peer's sender may call it.</summary>
     /// <param name="peer">The peer of the address.</param>
@@ -23,8 +23,10 @@ internal sealed class FlowMover(FlowTable table, FlowChoice choice, DeadLetterLo
         foreach (var (record, lane, _, _) in queue.Take(process => (process ?? standIn) is { } to && flows.ContainsKey(to)))
         {
             var refusal = choice.AddWaiting(flows[record.Process ?? standIn!], record, lane);
-            if (refusal is { } why && record.HasMessage)
-                deadLetters.Reject(record.Message, record.Sender, record.Recipient, why);
+            if (refusal is not { } why)
+                continue;
+            queue.Limits.TryReserve(record, isForced: true);
+            queue.Limits.GiveUp([new(record, lane, now.Value)], why);
         }
 
         // Last, because new messages go there directly.

@@ -59,6 +59,8 @@ internal sealed class AkkaLink(
 
     public bool IsHeardOnFlow => flows.IsHeard;
 
+    public bool MayBeClient => flows.MayBeClient;
+
     public bool MayBePlain => Link.Connection.RemoteUid == 0 && Array.Exists(Peers, passive.Reaches);
 
     public long NextTimeout => Math.Min(flows.NextTimeout, _closedPort.NextTimeout);
@@ -198,6 +200,7 @@ internal sealed class AkkaLink(
 
             // 6. Prepare those that are left for the next turn.
             KeepWaiting(peer);
+            GiveWayIfSilent(peer, now);
             flows.EndTurn(peer, now);
         }
         LimitIfPortIsClosed(refusedAt, now);
@@ -285,6 +288,8 @@ internal sealed class AkkaLink(
 
         // Akka's own remoting must not call a serializer that is still busy with an earlier message for this node.
         var isPostponed = Link.Route.State == RouteState.Plain && peer.HasWaiting && peer.Turn.Postpones(peer);
+        if (Link.Route.State == RouteState.Plain)
+            queue.RestoreObjects();
         if (!isPostponed && queue.Move(Link.Route.State))
             return true;
         if (queue.SystemMessages > _local.Limits.SystemMessages && Uid.IsKnown)
@@ -317,6 +322,24 @@ internal sealed class AkkaLink(
             RenewOutdated(peer);
         if (queue.HasSentSystemMessage && Link.Connection.IsDrained)
             queue.HasSentSystemMessage = false;
+    }
+
+    /// <summary>Messages for a node that takes none must not cost those for other nodes.</summary>
+    private void GiveWayIfSilent(RemotePeer peer, MonotonicNanos now)
+    {
+        // The first dial gets its time.
+        var queue = peer.OverflowQueue;
+        var isExpected = peer.Snapshot.Incarnation is null && Link.Waits.Unavailable is null;
+        var isSilent = Link.Route.State != RouteState.Plain && !isExpected && Link.Connection.IsOverdue(now);
+        queue.Limits.IsSilent = isSilent;
+        if (!isSilent || peers.Memory.Missing == 0)
+            return;
+        queue.GiveWay(peers.Memory.Missing);
+
+        // A send queue can only be given up as a whole. A lost system message would quarantine the node.
+        var isUnreachable = Link.Connection.State == OutboundState.Suspended;
+        if (isUnreachable && !queue.HasSentSystemMessage && peers.Memory.IsMuchOfMissing(Link.Connection.AllQueuedBytes))
+            Link.Drop(UndeliveredReason.Displaced);
     }
 
     private void Remove(RemotePeer peer)

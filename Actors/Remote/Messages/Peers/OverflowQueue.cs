@@ -31,6 +31,11 @@ internal sealed class OverflowQueue(
     private long _newest = long.MinValue;
     private long _limitedUntil = long.MinValue;
 
+    // Whether a record that only has its bytes may wait.
+    private bool _hasStored;
+
+    public WaitingMessages Limits => limits;
+
     /// <summary>Whether <see cref="LimitForClosedPort"/> may find something to give up.</summary>
     public bool IsTooLongForClosedPort => limits.Bytes > local.Limits.ForClosedPorts && _newest > _limitedUntil;
 
@@ -54,18 +59,16 @@ internal sealed class OverflowQueue(
     /// <param name="refusal">Why it can't wait; null if the peer is only retired.</param>
     public bool TryAdd(in OutboundWireRecord record, int lane, out Rejection? refusal)
     {
-        // A record that only waits for a turn gets the room of the queue that will take it. That of Akka's remoting has no limit.
+        // The queue of Akka's own remoting has no limit, so a record that only waits for a turn has none either.
         var known = peer.Snapshot;
         var isForced = known.IsPlain || (lane == LaneIds.Control && CountOf(lane) < ControlReserve);
-        var hasRoom = known.Responds && !known.Link!.Connection.IsFull(lane);
         refusal = record.IsSystemMessage && known.RefusesSystemMessages
             ? new(UnsentReason.QueueFull, "too many system messages already wait for this node")
-            : limits.TryReserve(record, isForced, extra: hasRoom ? local.Settings.OrdinarySendQueue : 0);
+            : limits.TryReserve(record, isForced);
         if (refusal is not null)
             return false;
-        if (TryAdd(record, lane, local.Clock.Now.Value))
+        if (TryAddReserved(record, lane))
             return true;
-        limits.Release(record);
         refusal = _refusal;
         return false;
     }
@@ -83,11 +86,15 @@ internal sealed class OverflowQueue(
         _prepared.Enqueue((lane, records.Task));
         _preparing.Add(() =>
         {
-            Waiting<OutboundWireRecord>[] created = [.. create];
-            Array.ForEach(created, waiting => limits.TryReserve(waiting.Message, isForced: true));
-            records.SetResult(created);
+            records.SetResult([.. create.Select(Reserve)]);
             Wake();
         });
+
+        Waiting<OutboundWireRecord> Reserve(Waiting<OutboundWireRecord> waiting)
+        {
+            limits.TryReserve(waiting.Message, isForced: true);
+            return waiting with { Message = limits.Shrink(waiting.Message, lane) };
+        }
     }
 
     /// <summary>Puts the prepared messages into their lanes.</summary>
@@ -164,11 +171,36 @@ internal sealed class OverflowQueue(
             return;
         _limitedUntil = until;
 
-        // A part of a checkpoint stays, because the same process may answer again.
-        var records = Remove(waiting =>
-            waiting.Since <= until && waiting is { Lane: not LaneIds.Control, Message: { IsSystem: false, Checkpoint: null } });
+        var records = Remove(waiting => waiting.Since <= until && IsExpendable(waiting));
         var why = $"nothing listens at its node's port, and more than {SettingUnits.Format(limit)} of messages have waited";
         limits.GiveUp(records, new(UnsentReason.NoAnswer, why));
+    }
+
+    /// <summary>Gives up the application's messages to this silent node, because those to other nodes need their memory.</summary>
+    /// <param name="bytes">How much memory they need.</param>
+    public void GiveWay(long bytes)
+    {
+        var records = Remove(IsNeeded);
+        limits.GiveUp(records, new(UnsentReason.QueueFull, "its node doesn't answer, and other nodes need the memory"));
+
+        bool IsNeeded(Waiting<OutboundWireRecord> waiting)
+        {
+            if (bytes <= 0 || !IsExpendable(waiting))
+                return false;
+            bytes -= waiting.Message.Size;
+            return true;
+        }
+    }
+
+    /// <summary>Creates the objects of the waiting messages again, because Akka's own remoting serializes them itself.</summary>
+    public void RestoreObjects()
+    {
+        // Records that are being prepared must return to their lanes first. Nothing is sent until then.
+        if (!_hasStored || HasPause)
+            return;
+        _hasStored = false;
+        for (var lane = 0; lane < local.Protocol.LaneCount; lane++)
+            Rework(lane, waiting => limits.Restore(waiting.Message));
     }
 
     /// <summary>Refuses all later messages, and gives up those that are being prepared. The caller gives up the others.</summary>
@@ -188,6 +220,7 @@ internal sealed class OverflowQueue(
     {
         var message = waiting.Message;
         _newest = Math.Max(_newest, waiting.Since);
+        _hasStored |= message.Message is StoredMessage;
         if (Watches is not null)
             Watches.OnMessage(message.Message);
         else
@@ -217,7 +250,7 @@ internal sealed class OverflowQueue(
         {
             return isAdmitted == false && Drop(waiting, Rejection.AskerEnded);
         }
-        if (known.IsPortClosed && waiting.Lane != LaneIds.Control && QueuedBytes(known.Link!) >= local.Limits.ForClosedPorts)
+        if (known.IsPortClosed && waiting.Lane != LaneIds.Control && known.Link!.Connection.AllQueuedBytes >= local.Limits.ForClosedPorts)
             return false;
         try
         {
@@ -243,7 +276,7 @@ internal sealed class OverflowQueue(
                 limits.Release(waiting.Message);
                 return true;
             case SendResult.TooLarge:
-                return Drop(waiting, Rejection.TooLarge);
+                return Drop(waiting, WaitingMessages.TooLargeFor(known, record));
             default:
                 return false;
         }
@@ -282,17 +315,56 @@ internal sealed class OverflowQueue(
         if (peer.Snapshot.Reader is not { } current)
             return;
         foreach (var lane in Firsts.Where(IsOutdated).Select(first => first.Lane).ToArray())
+            Rework(lane, waiting => IsOutdated(waiting) ? Renew(waiting.Message) : waiting.Message);
+
+        OutboundWireRecord Renew(in OutboundWireRecord record)
         {
-            var records = Remove(waiting => waiting.Lane == lane);
-            SystemMessages -= records.Count(waiting => waiting.Message.IsSystemMessage);
-            records.ForEach(waiting => limits.Release(waiting.Message));
-            Prepare(lane, records.Select(waiting => IsOutdated(waiting) ? waiting with { Message = encodeAgain(waiting.Message) } : waiting));
+            var whole = limits.Restore(record);
+            return whole.Payload is null ? whole : encodeAgain(whole);
         }
 
         bool IsOutdated(Waiting<OutboundWireRecord> waiting) => waiting.Message.Reader is { } reader && reader.Uid != current.Uid;
     }
 
-    private long QueuedBytes(OutboundLink link) => Enumerable.Range(0, local.Protocol.LaneCount).Sum(link.Connection.QueuedBytes);
+    // A part of a checkpoint stays, because the same process may answer again.
+    private static bool IsExpendable(in Waiting<OutboundWireRecord> waiting) =>
+        waiting is { Lane: not LaneIds.Control, Message: { IsSystem: false, Checkpoint: null } };
+
+    private bool TryAddReserved(in OutboundWireRecord record, int lane)
+    {
+        var isAdded = false;
+        try
+        {
+            isAdded = TryAdd(limits.Shrink(record, lane), lane, local.Clock.Now.Value);
+            return isAdded;
+        }
+        finally
+        {
+            if (!isAdded)
+                limits.Release(record);
+        }
+    }
+
+    /// <summary>Lets another thread replace each record of a lane. Later ones wait behind them.</summary>
+    private void Rework(int lane, Func<Waiting<OutboundWireRecord>, OutboundWireRecord> replace)
+    {
+        var records = Remove(waiting => waiting.Lane == lane);
+        SystemMessages -= records.Count(waiting => waiting.Message.IsSystemMessage);
+        if (records.Count > 0)
+            Prepare(lane, Replaced());
+
+        // One after the other, so that the memory never holds all of them twice.
+        IEnumerable<Waiting<OutboundWireRecord>> Replaced()
+        {
+            for (var i = 0; i < records.Count; i++)
+            {
+                var waiting = records[i];
+                records[i] = default;
+                limits.Release(waiting.Message);
+                yield return waiting with { Message = replace(waiting) };
+            }
+        }
+    }
 
     // A flow only leads to its own process.
     private ProcessWay WayOf(in OutboundWireRecord record) => peer.Process is null ? Processes.WayOf(record.Process) : ProcessWay.Address;

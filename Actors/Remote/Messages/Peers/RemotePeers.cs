@@ -14,7 +14,7 @@ internal sealed class RemotePeers(LocalNode local, DepartedNodes departed, DeadL
 
     public int Count => _peers.Count + _flows.Count;
 
-    public WaitingMemory Memory { get; } = new();
+    public WaitingMemory Memory { get; } = new(local);
 
     public SerializerTurns Turns { get; } = new();
 
@@ -59,6 +59,7 @@ internal sealed class RemotePeers(LocalNode local, DepartedNodes departed, DeadL
     /// <summary>Removes a retired peer.</summary>
     public void Remove(RemotePeer peer)
     {
+        peer.OverflowQueue.Limits.IsSilent = false;
         if (!_flows.TryRemove(peer, out _))
             _peers.TryRemove(new(peer.Address, peer));
     }
@@ -74,6 +75,9 @@ internal sealed class RemotePeers(LocalNode local, DepartedNodes departed, DeadL
         return peer;
     }
 
-    private OverflowQueue CreateQueue(KnownPeer peer) =>
-        new(local, peer, new WaitingMessages(local, peer, Memory, deadLetters), akka, _checkpoints);
+    private OverflowQueue CreateQueue(KnownPeer peer)
+    {
+        var stored = new StoredMessages(local, Turns.Of(peer.Name));
+        return new(local, peer, new WaitingMessages(local, peer, Memory, stored, deadLetters), akka, _checkpoints);
+    }
 }

@@ -1,42 +1,86 @@
 using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
 using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Limits the memory of the messages that wait for a peer outside the send queues. System messages are only counted, by the
-/// sender's turn. Thread-safe.
+/// Limits the memory of the messages for one peer. The limit covers the send queues, too, but only those outside are counted here.
+/// System messages are only counted, by the sender's turn. Thread-safe.
 /// </summary>
-internal sealed class WaitingMessages(LocalNode local, KnownPeer peer, WaitingMemory memory, DeadLetterLog deadLetters)
+internal sealed class WaitingMessages(
+    LocalNode local, KnownPeer peer, WaitingMemory memory, StoredMessages stored, DeadLetterLog deadLetters)
 {
+    // The size of an object isn't known. So records only keep theirs while less than this part of each limit is in use.
+    private const int PartWithObjects = 64;
+
     private long _bytes;
     private int _unpublished;
+    private volatile bool _isSilent;
 
-    /// <summary>What the limits count at the moment.</summary>
+    /// <summary>What waits outside the send queues.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
+
+    /// <summary>The same with the send queues.</summary>
+    public long AllBytes => Bytes + (peer.Snapshot.Link?.Connection.AllQueuedBytes ?? 0);
 
     /// <summary>Whether messages were given up whose dead letters aren't published yet. The limits still count them.</summary>
     public bool HasDeadLetters => Volatile.Read(ref _unpublished) > 0;
 
+    /// <summary>Whether the peer takes no messages. The sender's turn sets it.</summary>
+    public bool IsSilent
+    {
+        get => _isSilent;
+        set
+        {
+            if (value == _isSilent)
+                return;
+            memory.SetSilent(this, value);
+            _isSilent = value;
+        }
+    }
+
+    private long Limit => local.Settings.OverflowQueue;
+
+    /// <summary>For a message that isn't sent, because an allocation has failed.</summary>
+    public static Rejection NoMemory(Exception cause) => new(UnsentReason.QueueFull, "this process has run out of memory", cause);
+
+    /// <summary>For a message that its connection refuses for good.</summary>
+    public static Rejection TooLargeFor(PeerSnapshot known, in OutboundWireRecord record)
+    {
+        var size = record.Payload?.Length ?? 0;
+        var largest = known.Link!.Connection.MaximumMessage(LaneIds.FirstOrdinary);
+        if (size + record.PartsLength <= largest)
+            return Rejection.TooLarge;
+        return Rejection.TooLarge with
+        {
+            Text = $"{size} bytes exceed what its node accepts, {largest} bytes with the header. That is the node's "
+                + "actor-udp.maximum-message-size, or a quarter of its memory",
+        };
+    }
+
+    /// <summary>Whether a message is well within all limits, so that it needs no <see cref="TryReserve"/>.</summary>
+    public bool HasRoomFor(int size, OutboundConnection connection) =>
+        Bytes + connection.Memory.Bytes + size <= Limit && memory.Budget.HasRoomFor(size);
+
     /// <param name="record">A record that begins to wait.</param>
     /// <param name="isForced">Whether it waits whatever the limits are.</param>
-    /// <param name="extra">By how many bytes it may exceed them.</param>
     /// <returns>Why it can't wait; null if it can.</returns>
-    public Rejection? TryReserve(in OutboundWireRecord record, bool isForced, long extra = 0)
+    public Rejection? TryReserve(in OutboundWireRecord record, bool isForced)
     {
         if (!Counts(record))
             return null;
-        var limit = local.Settings.OverflowQueue;
-        var (own, all) = (Interlocked.Add(ref _bytes, record.Size) - extra, memory.Add(record.Size) - extra);
-        if (isForced || (own <= limit && all <= local.Limits.Waiting))
-            return null;
-        Release(record);
-        return new(UnsentReason.QueueFull, own > limit
-            ? $"{SettingUnits.Format(limit)} of messages already wait for this node (actor-udp.send-queue.overflow)"
-                + (HasDeadLetters ? ", or for the subscribers to dead letters" : "")
-            : $"waiting messages already use half of this process's memory, "
-                + SettingUnits.Format(local.Limits.Waiting));
+        var size = record.Size;
+        if (!isForced && ExceedsOwnLimit(size))
+        {
+            var text = $"{SettingUnits.Format(Limit)} of messages already wait for this node (actor-udp.send-queue.overflow)";
+            return new(UnsentReason.QueueFull, HasDeadLetters ? $"{text}, or for the subscribers to dead letters" : text);
+        }
+        if (memory.TryReserve(record, this, isForced) is { } refusal)
+            return refusal;
+        Interlocked.Add(ref _bytes, size);
+        return null;
     }
 
     /// <summary>A record no longer waits.</summary>
@@ -45,7 +89,29 @@ internal sealed class WaitingMessages(LocalNode local, KnownPeer peer, WaitingMe
         if (!Counts(record))
             return;
         Interlocked.Add(ref _bytes, -record.Size);
-        memory.Add(-record.Size);
+        memory.Release(record);
+    }
+
+    /// <summary>Returns a reserved record as it waits. In a long backlog, it only keeps the bytes of its message.</summary>
+    public OutboundWireRecord Shrink(in OutboundWireRecord record, int lane)
+    {
+        var known = peer.Snapshot;
+        if (known.IsPlain || lane == LaneIds.Control)
+            return record;
+        var own = known.IsPortClosed ? local.Limits.ForClosedPorts : Limit;
+        var isShort = Bytes <= own / PartWithObjects && memory.Bytes <= memory.Budget.Limit / PartWithObjects;
+        return isShort ? record : StoredMessages.Store(record);
+    }
+
+    /// <summary>Returns a record with the object of its message. It calls a serializer.</summary>
+    /// <returns>A record without a payload if the message has become a dead letter.</returns>
+    public OutboundWireRecord Restore(in OutboundWireRecord record)
+    {
+        if (stored.TryRestore(record, out var message) is not { } failure)
+            return record with { Message = message };
+        local.Counters.Count(UnsentReason.NotSerializable);
+        Publish(message, record, Rejection.NotSerializable(failure));
+        return new() { Kind = WireRecordKind.Message };
     }
 
     /// <summary>
@@ -58,13 +124,18 @@ internal sealed class WaitingMessages(LocalNode local, KnownPeer peer, WaitingMe
         if (records.Count == 0)
             return;
         records.ForEach(_ => local.Counters.Count(why.Reason));
+        memory.AddGivenUp(records.Sum(waiting => CountedSize(waiting.Message)));
         Interlocked.Increment(ref _unpublished);
         local.Services.Events.RunAlways(() =>
         {
             for (var i = 0; i < records.Count; i++)
             {
-                (var record, records[i]) = (records[i].Message, default);
-                Publish(record, why);
+                var record = records[i].Message;
+                records[i] = default;
+                stored.TryRestore(record, out var message);
+                Publish(message, record, why);
+                Release(record);
+                memory.AddGivenUp(-CountedSize(record));
             }
 
             // The peer may be forgotten now.
@@ -73,30 +144,43 @@ internal sealed class WaitingMessages(LocalNode local, KnownPeer peer, WaitingMe
         });
     }
 
+    /// <summary>Gives the peer's sender a turn.</summary>
+    public void Wake() => peer.Wake();
+
     // Each message has at most one marker or latch for each lane.
     private static bool Counts(in OutboundWireRecord record) => record is { HasMessage: true, IsSystem: false, Payload: not null };
 
-    private void Publish(in OutboundWireRecord record, Rejection why)
+    private static long CountedSize(in OutboundWireRecord record) => Counts(record) ? record.Size : 0;
+
+    private bool ExceedsOwnLimit(long size)
+    {
+        // The node's limit is stricter then, and knows which messages share an array.
+        if (Limit >= memory.Budget.Limit)
+            return false;
+
+        // The memory of the send queues is known at once, and is never less than their messages.
+        var known = peer.Snapshot;
+        if (Bytes + (known.Link?.Connection.Memory.Bytes ?? 0) + size <= Limit)
+            return false;
+        var own = AllBytes;
+        if (!known.Responds || IsSilent)
+            return own + size > Limit;
+
+        // A peer that answers gets at least one full send queue, and a single message of any size.
+        var oneQueue = local.Settings.OrdinarySendQueue;
+        var isSingle = size > Limit && own < oneQueue;
+        return !isSingle && own + size > Math.Max(Limit, oneQueue);
+    }
+
+    private void Publish(object message, in OutboundWireRecord record, Rejection why)
     {
         try
         {
-            deadLetters.Publish(record.Message, record.Sender, record.Recipient, why);
+            deadLetters.Publish(message, record.Sender, record.Recipient, why);
         }
         catch (Exception)
         {
             // A subscriber that isn't an actor has failed. The other messages must still be published.
         }
-        Release(record);
     }
-}
-
-/// <summary>The memory of the messages that wait for all peers together. Thread-safe.</summary>
-internal sealed class WaitingMemory
-{
-    private long _bytes;
-
-    public long Bytes => Volatile.Read(ref _bytes);
-
-    /// <returns>The new sum.</returns>
-    public long Add(long bytes) => Interlocked.Add(ref _bytes, bytes);
 }

@@ -8,7 +8,8 @@ namespace ActorUdp.Remote.Messages;
 /// <summary>
 /// Delivers the messages of a lane in order. The transport's thread adds records in batches. An executor's thread deserializes them and
 /// delivers them, so that lanes work in parallel and a slow serializer delays only its lane. Others help with slow messages.
-/// For the serializers of the application, the lanes of a node take turns.
+/// For the serializers of the application, the lanes of a node take turns. After an exception, the lane tries the record again.
+/// If that fails, too, it reports the message, and goes on.
 /// </summary>
 internal sealed class InboundLane : IRunnable
 {
@@ -31,6 +32,10 @@ internal sealed class InboundLane : IRunnable
 
     // The latch or barrier at which the lane has stopped.
     private ulong _checkpoint;
+
+    // What the last run has thrown, and the position at which the run before it has failed; -1: it hasn't.
+    private Exception? _failure;
+    private int _failedAt = -1;
 
     public InboundLane(
         InboundPeer peer, bool isControl, RemoteRefs refs, LaneQueue queue, HeaderReader headers, Delivery delivery)
@@ -113,12 +118,19 @@ internal sealed class InboundLane : IRunnable
         // With some dispatchers, the thread has the trace of other work.
         if (HasTraces && Activity.Current is not null)
             Activity.Current = null;
-        Stop stop;
-        (PendingMessage? Message, int Lane, ulong Checkpoint) awaited;
+        var stop = Stop.None;
+        (PendingMessage? Message, int Lane, ulong Checkpoint) awaited = default;
         try
         {
+            if (_failure is not null)
+                Recover(_failure);
             stop = _peer.MustWait(_isControl) ? Stop.EarlierConnection : ProcessSome();
             awaited = (_ahead.Awaited, _awaitedLane, _checkpoint);
+        }
+        catch (Exception e)
+        {
+            // It would end the process. The next run reports it, because even that may need more memory than there is now.
+            _failure ??= e;
         }
         finally
         {
@@ -153,6 +165,41 @@ internal sealed class InboundLane : IRunnable
             return;
         Interlocked.Exchange(ref _barrier, barrier);
         _peer.OnBarrier(this);
+    }
+
+    private void Recover(Exception cause)
+    {
+        var services = _peer.Link.Services;
+        if (_failedAt == _position && CurrentMessage() is { } record)
+        {
+            var detail = $"{record.Size} bytes: {cause.GetType().Name}: {cause.Message}";
+            services.Reports.OnDropped(new(_peer.Link.Peer, MessageDropReason.ReceiverFailed, detail), cause: cause);
+            _position = record.End;
+            if (record.Latch is { } latch)
+                _peer.Open(latch);
+        }
+        else
+        {
+            services.Log.Warning("Delivering a message from {Node} has failed: {Cause}", _peer.Link.Peer, cause.Message);
+            _failedAt = _position;
+        }
+        _failure = null;
+    }
+
+    /// <summary>The record at which the lane has stopped, and the latch that it opens; null unless it has a message.</summary>
+    private (long Size, int End, ulong? Latch)? CurrentMessage()
+    {
+        if (_position >= _current.Used)
+            return null;
+        var bytes = _current.Buffer.AsSpan(_position.._current.Used);
+        var header = 0;
+        if (_current.Payload.Array is null && VarInt.TryRead(bytes, out var length, out header))
+            bytes = bytes.Slice(header, (int)length);
+        var record = InboundWireRecord.Read(bytes);
+        if (record is { IsValid: true, Kind: >= WireRecordKind.Marker })
+            return null;
+        ulong? latch = record.Kind == WireRecordKind.MessageForLatch ? record.Checkpoint : null;
+        return (bytes.Length + _current.Payload.Count, _position + header + bytes.Length, latch);
     }
 
     private Stop ProcessSome()
@@ -190,14 +237,18 @@ internal sealed class InboundLane : IRunnable
             delivered(_isControl);
             return Stop.None;
         }
-        var stop = batch.Payload.Array is null ? ProcessRecords(batch) : Process(batch.Buffer.AsSpan(0, batch.Used), batch.Payload);
+        var stop = batch.Payload.Array is null ? ProcessRecords(batch) : ProcessLarge(batch);
         if (stop != Stop.None)
             return stop;
         _current = default;
         _position = 0;
+        _failedAt = -1;
         _ahead.ReleaseAfterDelivery(batch.Size);
         return Stop.None;
     }
+
+    private Stop ProcessLarge(in LaneQueue.Batch batch) =>
+        _position < batch.Used ? Process(batch.Buffer.AsSpan(0, batch.Used), batch.Payload) : Stop.None;
 
     /// <summary>Processes the small records in a buffer, beginning with the one at which the lane has stopped.</summary>
     private Stop ProcessRecords(in LaneQueue.Batch batch)
@@ -313,6 +364,7 @@ internal sealed class InboundLane : IRunnable
     /// <summary>Passes on any other message: one that is large, compressed or traced, has new numbers, or concerns a checkpoint.</summary>
     private void PassOn(in InboundWireRecord record, MessageParts? parts, byte[]? payload, int length)
     {
+        _peer.Link.Services.Memory.Receiving.BeforeAllocation();
         if (parts is not var (recipient, sender, type)
             || (record.Length > 0 && !_peer.TryDecompress(payload ?? record.Payload, record.Length, out payload)))
         {

@@ -43,7 +43,7 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
         _local = local;
         Turn = turn;
         _lanes = new InboundLane?[LaneIds.FirstOrdinary + link.Connection.Peer.OrdinaryLanes];
-        link.Connection.IsPaused = id => _lanes[id] is { Queue.IsFull: true };
+        link.Connection.IsPaused = id => link.Connection.Memory[id].MustPause();
         link.Connection.Separate = (id, beginning) => HeaderReader.Separate(beginning, _lanes[id]?.Headers);
         if (previous is not null)
         {
@@ -64,10 +64,8 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
             _local.Counters.Count(Verdict.BadEnvelope);
             return;
         }
-        var lane = LaneOf(message.Lane).Queue;
-        lane.Add(message);
         _hasNew = true;
-        AddFollowing(lane);
+        LaneOf(message.Lane).Queue.Add(message);
     }
 
     public void OnBatchEnd()
@@ -179,7 +177,7 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
     }
 
     /// <summary>Adds the messages that are behind the last one in the receive buffer, with a single copy.</summary>
-    private void AddFollowing(LaneQueue lane)
+    public void TakeFollowing(int lane)
     {
         var following = Link.Connection.Following;
         var messages = 0;
@@ -191,7 +189,7 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
         }
         if (messages > 0)
         {
-            lane.Add(following.Until(length), messages);
+            LaneOf(lane).Queue.Add(following.Until(length), messages);
             Link.Connection.Take(messages, length);
         }
     }
@@ -200,7 +198,7 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
     private InboundLane LaneOf(int id)
     {
         if (_lanes[id] is null)
-            Interlocked.CompareExchange(ref _lanes[id], _receiver.NewLane(this, id == LaneIds.Control), null);
+            Interlocked.CompareExchange(ref _lanes[id], _receiver.NewLane(this, id), null);
         return _lanes[id]!;
     }
 
@@ -249,10 +247,10 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
 
     private void Publish()
     {
-        _hasNew = false;
         var messages = 0;
         foreach (var lane in _lanes)
             messages += lane?.Publish() ?? 0;
+        _hasNew = false;
         _local.Counters.Delivered(messages);
         EndpointThread.OnDelivered(messages);
     }

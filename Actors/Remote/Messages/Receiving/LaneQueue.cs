@@ -1,23 +1,22 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
-using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote.Messages;
 
-/// <summary>The records that wait for a lane, in batches. The transport's thread adds records, and the lane takes them.</summary>
-internal sealed class LaneQueue(InboundLink link)
+/// <summary>
+/// The records that wait for a lane, in batches. The transport's thread adds records, and the lane takes them. If an allocation
+/// fails, nothing is added.
+/// </summary>
+/// <param name="memory">Counts the buffers. While there are too many, flow control stops the peer.</param>
+internal sealed class LaneQueue(LaneMemory memory)
 {
     private const int BatchSize = 64 << 10;
     private const int SmallestBatch = 1 << 10;
 
-    // While buffers of more than this wait, flow control stops the peer.
-    private const long MaximumWaiting = 8 << 20;
-
     private readonly ConcurrentQueue<Batch> _batches = new();
-    private long _waiting;
 
     // Used by the transport's thread.
     private Batch _filling;
@@ -29,33 +28,32 @@ internal sealed class LaneQueue(InboundLink link)
 
     public bool IsEmpty => _batches.IsEmpty;
 
-    /// <summary>Whether the peer must wait.</summary>
-    public bool IsFull => Volatile.Read(ref _waiting) > MaximumWaiting;
-
     /// <summary>Adds a record.</summary>
     public void Add(in InboundMessage record)
     {
-        _messages++;
-
         // The payload of a large message has an array of its own, which becomes the message if that is a byte array.
         if (!record.Head.IsEmpty && MemoryMarshal.TryGetArray(record.Head, out var head))
         {
             Flush();
             MemoryMarshal.TryGetArray(record.Payload, out var payload);
-            _filling = new Batch { Buffer = head.Array, Used = head.Count, Payload = payload };
-            Flush();
+            var batch = new Batch { Buffer = head.Array, Used = head.Count, Payload = payload };
+            memory.Node.BeforeAllocation();
+            _batches.Enqueue(batch);
+            memory.Add(batch.Size);
+            _messages++;
             return;
         }
         var bytes = record.Payload.Span;
         var room = Reserve(VarInt.Length((ulong)bytes.Length) + bytes.Length);
         bytes.CopyTo(room[VarInt.Write(room, (ulong)bytes.Length)..]);
+        _messages++;
     }
 
     /// <summary>Adds records, each behind its length.</summary>
     public void Add(ReadOnlySpan<byte> records, int count)
     {
-        _messages += count;
         records.CopyTo(Reserve(records.Length));
+        _messages += count;
     }
 
     /// <summary>Lets the lane take the added records.</summary>
@@ -76,19 +74,19 @@ internal sealed class LaneQueue(InboundLink link)
     public bool TryTake(out Batch batch) => _batches.TryDequeue(out batch);
 
     /// <summary>Counts buffers whose messages are delivered.</summary>
-    public void Release(long size)
-    {
-        var left = Interlocked.Add(ref _waiting, -size);
-        if (left <= MaximumWaiting && left + size > MaximumWaiting)
-            link.Wake();
-    }
+    public void Release(long size) => memory.Release(size);
 
     private Span<byte> Reserve(int size)
     {
         if (_filling.Buffer is { } full && full.Length - _filling.Used < size)
             Flush();
-        _filling.Buffer ??= ArrayPool<byte>.Shared.Rent(
-            Math.Max(size, Math.Clamp(Math.Max(_added, _addedBefore), SmallestBatch, BatchSize)));
+        if (_filling.Buffer is null)
+        {
+            var usual = Math.Clamp(Math.Max(_added, _addedBefore), SmallestBatch, BatchSize);
+            memory.Node.BeforeAllocation();
+            _filling.Buffer = ArrayPool<byte>.Shared.Rent(Math.Max(size, usual));
+            memory.Add(_filling.Size);
+        }
         _added += size;
         _filling.Used += size;
         return _filling.Buffer.AsSpan(_filling.Used - size, size);
@@ -98,7 +96,7 @@ internal sealed class LaneQueue(InboundLink link)
     {
         if (_filling.Buffer is not null)
         {
-            Interlocked.Add(ref _waiting, _filling.Size);
+            memory.Node.BeforeAllocation();
             _batches.Enqueue(_filling);
             _filling = default;
         }

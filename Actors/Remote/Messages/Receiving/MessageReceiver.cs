@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using ActorUdp.Endpoints;
+using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote.Messages;
 
@@ -29,10 +30,10 @@ internal sealed class MessageReceiver(
     }
 
     /// <summary>Creates the stages of a lane, in the order in which a message passes them.</summary>
-    public InboundLane NewLane(InboundPeer peer, bool isControl)
+    public InboundLane NewLane(InboundPeer peer, int id)
     {
         // 1. Queue. The transport's thread adds the record, and the lane's thread does the rest.
-        var queue = new LaneQueue(peer.Link);
+        var queue = new LaneQueue(peer.Link.Connection.Memory[id]);
 
         // 2. Keep the order. The lane itself waits for an earlier connection, and at latches and barriers (InboundLane.Process).
         // 3. Read the header: recipient, sender and type.
@@ -43,7 +44,7 @@ internal sealed class MessageReceiver(
         // 5. Find the actors (Delivery.Dispatch).
         // 6. Apply Akka's rules for untrusted mode, selections and system messages, and tell the recipient (Delivery.Tell).
         var delivery = new Delivery(peer, this, refs, encoder, traces, testLinks);
-        return new InboundLane(peer, isControl, refs, queue, headers, delivery) { HasTraces = traces is not null };
+        return new InboundLane(peer, id == LaneIds.Control, refs, queue, headers, delivery) { HasTraces = traces is not null };
     }
 
     /// <summary>All messages of a connection that has ended are delivered.</summary>

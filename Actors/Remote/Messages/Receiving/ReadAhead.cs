@@ -52,15 +52,17 @@ internal sealed class ReadAhead(
 
     public void Add(PendingMessage message)
     {
-        _last = message;
-        _messages.Enqueue(message);
-        _copied += message.Copied;
-        _expected += message.Expected;
+        // Allocations come first. After a failure, the lane adds the message again.
+        _messages.EnsureCapacity(_messages.Count + 1);
         if (!message.Type.IsBytes && !message.NeedsTurn)
         {
             _untaken.Enqueue(message);
             RequestHelp(message.Expected);
         }
+        _messages.Enqueue(message);
+        _last = message;
+        _copied += message.Copied;
+        _expected += message.Expected;
     }
 
     /// <summary>Releases buffers of the lane when all messages so far are delivered.</summary>
@@ -87,12 +89,18 @@ internal sealed class ReadAhead(
         _last = _messages.Count == 0 ? null : _last;
         _copied -= next.Copied;
         _expected -= next.Expected;
-        if (next.NeedsTurn)
-            delivery.InTurn(next);
-        else
-            DeliverDeserialized(next);
-        if (next.Buffers > 0)
-            lane.Queue.Release(next.Buffers);
+        try
+        {
+            if (next.NeedsTurn)
+                delivery.InTurn(next);
+            else
+                DeliverDeserialized(next);
+        }
+        finally
+        {
+            if (next.Buffers > 0)
+                lane.Queue.Release(next.Buffers);
+        }
         return true;
     }
 

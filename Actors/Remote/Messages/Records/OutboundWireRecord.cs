@@ -13,6 +13,7 @@ internal readonly struct OutboundWireRecord
     /// <summary>The checkpoint that the record belongs to. Null for <see cref="WireRecordKind.Message"/>.</summary>
     public Checkpoint? Checkpoint { get; init; }
 
+    /// <summary>The message, or a <see cref="StoredMessage"/> if the record only keeps its bytes.</summary>
     public object Message { get; init; }
 
     /// <summary>The sender, which is a <see cref="TracedSender"/> if the message has a trace.</summary>
@@ -51,20 +52,22 @@ internal readonly struct OutboundWireRecord
     public PeerProcess? Process => Checkpoint?.Recipient?.Process ?? Recipient?.Process;
 
     /// <inheritdoc cref="UdpActorRef.AskerOf"/>
-    public Asker? Asker => Recipient?.AskerOf(Message);
+    public Asker? Asker => Message is StoredMessage { Asker: { } stored } ? stored : Recipient?.AskerOf(Message);
 
     /// <summary>The length of recipient, sender and type in bytes.</summary>
     public int PartsLength =>
         HasMessage ? Recipient.Encoded.Bytes.Length + (SenderPath?.Bytes.Length ?? 0) + Type.Bytes.Length : 0;
 
-    /// <summary>
-    /// An estimate of the memory that the record uses while it waits. An object needs about twice as much as its payload.
-    /// </summary>
-    public long Size => Overhead + (Choice?.Size ?? Payload?.Length ?? 0) + (Compressed?.Length ?? 0)
-        + (Message is byte[]? 0 : 2L * (Payload?.Length ?? 0));
+    /// <summary>The memory that the record uses while it waits, without the object of its message.</summary>
+    public long Size => Overhead + (Choice?.Size ?? Payload?.Length ?? 0) + (Compressed?.Length ?? 0);
 
     /// <summary>Its lane at another peer, where nothing has moved to a side lane.</summary>
-    public int HomeOf(int lane) => HasMessage ? Recipient.LaneFor(Message) : lane;
+    public int HomeOf(int lane)
+    {
+        if (!HasMessage)
+            return lane;
+        return Message is StoredMessage { Lane: { } stored } ? stored : Recipient.LaneFor(Message);
+    }
 
     /// <summary>The same record in the format that was chosen for it.</summary>
     public OutboundWireRecord With(in SerializedMessage chosen) =>
@@ -76,6 +79,15 @@ internal readonly struct OutboundWireRecord
             Reader = chosen.Reader,
             Choice = null
         };
+}
+
+/// <summary>Stands for the object of a waiting message, which can be created again from the payload.</summary>
+/// <param name="Lane">The lane of a selection; null: that of the recipient.</param>
+/// <param name="Asker">The asker of a selection; null: that of the recipient.</param>
+internal sealed record StoredMessage(int? Lane = null, Asker? Asker = null)
+{
+    /// <summary>For all messages but selections.</summary>
+    public static readonly StoredMessage Ordinary = new();
 }
 
 /// <summary>

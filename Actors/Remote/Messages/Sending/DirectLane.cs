@@ -30,7 +30,7 @@ internal readonly struct DirectLane(RemotePeer peer, int lane, Incarnation? read
 
         // Larger ones are compressed, or change their lane.
         var limit = known.Terms.Allows(Features.Compression) ? PayloadCompressor.MinimumLength : SideLanes.LargeMessage;
-        if (payload.Length >= limit || !WayChooser.MayUseConnection(peer, known, recipient, lane))
+        if (payload.Length >= limit || !WayChooser.MayUseConnection(peer, known, recipient, lane, payload.Length))
             return false;
         var content = new OutboundMessage { Lane = lane, Body = payload };
         return WireRecordWriter.TrySendKnown(recipient.Encoded, sender, type, content, known) == SendResult.Accepted;

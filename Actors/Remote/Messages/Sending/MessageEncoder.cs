@@ -108,7 +108,8 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
         catch (Exception e)
         {
             // Whatever a serializer throws concerns only this message, not the actor that sends it.
-            deadLetters.Reject(message, sender, recipient, Rejection.NotSerializable(e));
+            var why = e is OutOfMemoryException ? WaitingMessages.NoMemory(e) : Rejection.NotSerializable(e);
+            deadLetters.Reject(message, sender, recipient, why);
             return EncodeResult.Failed;
         }
     }

@@ -54,6 +54,19 @@ internal sealed class MessageSender
 
     public void Send(object message, IActorRef? sender, UdpActorRef recipient)
     {
+        try
+        {
+            Begin(message, sender, recipient);
+        }
+        catch (OutOfMemoryException e)
+        {
+            _deadLetters.Reject(message, sender, recipient, WaitingMessages.NoMemory(e));
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void Begin(object message, IActorRef? sender, UdpActorRef recipient)
+    {
         // 1. Find the process: at its address, or over the connection that it has opened.
         var peer = _ways.PeerOf(recipient);
         var outgoing = new Outgoing(message, sender, recipient, recipient.SequenceFor(message, sender));

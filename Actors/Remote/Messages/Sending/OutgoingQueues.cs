@@ -195,6 +195,10 @@ internal abstract class OutgoingQueues<TKey>(
             else
                 Continue(message);
         }
+        catch (OutOfMemoryException e) when (refusal is null)
+        {
+            Send(message, WaitingMessages.NoMemory(e));
+        }
         catch (Exception e)
         {
             // For example, a subscriber to dead letters that isn't an actor. The other messages must still be sent.

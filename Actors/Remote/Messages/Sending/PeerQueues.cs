@@ -13,12 +13,12 @@ internal sealed class PeerQueues(LocalNode local, FlowChoice flows, AkkaCalls ak
 
         // The snapshot first: the turn lets unread messages wait before it publishes the connection that they are for.
         var known = peer.Snapshot;
-        if (!WayChooser.MayUseConnection(peer, known, record.Recipient, lane))
+        if (!WayChooser.MayUseConnection(peer, known, record.Recipient, lane, record.Payload?.Length ?? 0))
             return AddWaiting(peer, record, lane);
         return WireRecordWriter.Send(record, lane, known) switch
         {
             SendResult.Accepted => null,
-            SendResult.TooLarge => Rejection.TooLarge,
+            SendResult.TooLarge => WaitingMessages.TooLargeFor(known, record),
             _ => AddWaiting(peer, record, lane),
         };
     }

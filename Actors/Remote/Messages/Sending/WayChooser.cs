@@ -1,4 +1,5 @@
 using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote.Messages;
 
@@ -6,13 +7,17 @@ namespace ActorUdp.Remote.Messages;
 internal sealed class WayChooser(RemotePeers peers, FlowChoice flows)
 {
     /// <summary>Whether a message may go straight to the connection of a snapshot.</summary>
-    public static bool MayUseConnection(RemotePeer peer, PeerSnapshot known, UdpActorRef? recipient, int lane)
+    public static bool MayUseConnection(RemotePeer peer, PeerSnapshot known, UdpActorRef? recipient, int lane, int size)
     {
         if (WayOf(peer, known, recipient, lane) != Way.Connection)
             return false;
 
         // The overflow queue limits the memory for such a node.
         if (known.IsPortClosed)
+            return false;
+
+        // It also decides who gets the last memory.
+        if (lane != LaneIds.Control && !peer.OverflowQueue.Limits.HasRoomFor(size, known.Link!.Connection))
             return false;
 
         // An answer must not reach a later process than the one that has asked.

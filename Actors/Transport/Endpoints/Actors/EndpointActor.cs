@@ -77,8 +77,8 @@ internal abstract class EndpointActor(EndpointLink link, PeerAddress peer, Endpo
         // 1. Tell the application.
         Services.Publish(new EndpointRestarted(peer, kind, reason));
 
-        // 2. Keep the connection, unless the exception says that its state is inconsistent.
-        if (reason is ProtocolInvariantException && !TryReplaceConnection())
+        // 2. Keep the connection, unless its state may be inconsistent.
+        if (IsInconsistentAfter(reason) && !TryReplaceConnection())
         {
             GiveUp("its state is inconsistent; please report this bug", reason);
             return;
@@ -129,11 +129,14 @@ internal abstract class EndpointActor(EndpointLink link, PeerAddress peer, Endpo
     /// <summary>Starts to close the connection. <see cref="Work"/> is called next.</summary>
     protected virtual void Close(CloseLink close) => _closing = close;
 
+    /// <summary>Whether the connection can't go on after an exception.</summary>
+    protected virtual bool IsInconsistentAfter(Exception reason) => reason is ProtocolInvariantException;
+
     /// <summary>The state of the connection is inconsistent. Only this connection is lost.</summary>
     /// <returns>True if a new one has replaced it, so that the actor can continue.</returns>
     protected virtual bool TryReplaceConnection() => false;
 
-    /// <summary>Ends a connection that can't be used any more, and reports its unacknowledged messages.</summary>
+    /// <summary>Ends a connection that can't be used any more, and reports the messages that are lost with it.</summary>
     protected virtual void AbandonConnection()
     {
     }

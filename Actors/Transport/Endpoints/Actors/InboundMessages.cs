@@ -16,6 +16,9 @@ internal sealed class InboundMessages(InboundLink link, MessageDecoder channels,
     // Null until the first of Akka's messages.
     private IAkkaReceiver? _akka;
 
+    // The message that an exception has kept from being taken. Until it is, no other is polled, so that it remains valid.
+    private InboundMessage? _untaken;
+
     /// <inheritdoc cref="MessageDecoder.IsExhausted"/>
     public bool IsExhausted => channels.IsExhausted;
 
@@ -25,7 +28,13 @@ internal sealed class InboundMessages(InboundLink link, MessageDecoder channels,
     /// <summary>A turn begins. Passes on what the last one has left, also before a restart.</summary>
     public void BeginTurn()
     {
-        channels.BeginTurn();
+        if (remoting is not null && !link.IsWebSocket)
+            link.Connection.Separate ??= SeparateFirst;
+        if ((channels.BeginTurn() ?? _untaken) is { } again)
+        {
+            _untaken = null;
+            PassOn(again);
+        }
         PassOn();
     }
 
@@ -33,24 +42,41 @@ internal sealed class InboundMessages(InboundLink link, MessageDecoder channels,
     public void PassOn()
     {
         while (!channels.IsExhausted && link.Connection.PollMessage(out var message))
-        {
-            if (remoting is not null && IsOfAkka(message))
-                PassToAkka(message);
-            else
-                channels.Decode(message);
-        }
+            PassOn(message);
         channels.CountDelivered();
     }
 
-    /// <summary>Passes on also what waits because the application is slow. The peer has an acknowledgement for it.</summary>
+    /// <summary>Passes on also what waits for the application or for memory. The peer has an acknowledgement for it.</summary>
     public void PassOnAll()
     {
-        link.Connection.IsPaused = null;
+        StopWaiting();
         do
         {
             BeginTurn();
         }
         while (channels.IsExhausted);
+    }
+
+    /// <summary>The receiver gives up. Reports the complete messages, because the peer has an acknowledgement for them.</summary>
+    public void Abandon()
+    {
+        StopWaiting();
+        var lost = _untaken is not null || channels.IsPostponed ? 1 : 0;
+        var isExact = true;
+        try
+        {
+            while (link.Connection.PollMessage(out _))
+                lost++;
+        }
+        catch (Exception)
+        {
+            // The failure that has ended the receiver lasts.
+            isExact = false;
+        }
+        if (lost == 0 && isExact)
+            return;
+        var detail = isExact ? $"messages: {lost}" : $"messages: {lost} or more";
+        link.Services.Reports.OnDropped(new(link.Peer, MessageDropReason.ReceiverFailed, detail));
     }
 
     /// <inheritdoc cref="IAkkaReceiver.OnBatchEnd"/>
@@ -65,6 +91,44 @@ internal sealed class InboundMessages(InboundLink link, MessageDecoder channels,
     private static bool IsOfAkka(in InboundMessage message) =>
         message.Head.Length > 0 || message.Payload.Span is [>= IRemoting.FirstByte, ..];
 
+    private void StopWaiting()
+    {
+        link.Connection.IsPaused = null;
+        link.Connection.Memory.Close();
+    }
+
+    // The first of Akka's messages may be a large one. Without a separator, it would be copied twice.
+    private Separation SeparateFirst(int lane, ReadOnlySpan<byte> beginning)
+    {
+        if (_akka is not null || beginning[0] < IRemoting.FirstByte)
+            return default;
+        _akka = remoting!.Open(link);
+        return link.Connection.Separate!(lane, beginning);
+    }
+
+    private void PassOn(in InboundMessage message)
+    {
+        var isOfAkka = remoting is not null && IsOfAkka(message);
+        var handled = channels.Handled;
+        try
+        {
+            if (isOfAkka)
+                PassToAkka(message);
+            else
+                channels.Decode(message);
+        }
+        catch (Exception) when (channels.Handled == handled)
+        {
+            _untaken = message;
+            throw;
+        }
+        if (!isOfAkka)
+            return;
+        if (message.Lane >= 0)
+            _akka?.TakeFollowing(message.Lane);
+        StreamThreads.OnMessages();
+    }
+
     private void PassToAkka(in InboundMessage message)
     {
         if (link.IsWebSocket)
@@ -76,6 +140,5 @@ internal sealed class InboundMessages(InboundLink link, MessageDecoder channels,
             _akka ??= remoting!.Open(link);
             _akka.OnMessage(message);
         }
-        StreamThreads.OnMessages();
     }
 }

@@ -12,8 +12,9 @@ namespace ActorUdp.Endpoints;
 /// </para>
 /// <para><b>What it owns:</b> the connection, with the parts of messages that have arrived.</para>
 /// <para>
-/// <b>What a restart keeps:</b> the arguments of the constructor, so no message is lost or repeated. <see cref="EndpointActor"/>
-/// says when the actor gives up instead. The peer then gets a Reset, and dials again.
+/// <b>What a restart keeps:</b> the arguments of the constructor, so no message is lost or repeated. A datagram that wasn't stored
+/// isn't acknowledged, and a message that wasn't taken is passed on again. <see cref="EndpointActor"/> says when the actor gives up
+/// instead. It then reports the messages that it has, and the peer gets a Reset, and dials again.
 /// </para>
 /// </remarks>
 internal sealed class PeerReceiver(
@@ -84,6 +85,8 @@ internal sealed class PeerReceiver(
         End();
     }
 
+    protected override void AbandonConnection() => messages.Abandon();
+
     protected override void OnEnded()
     {
         messages.OnBatchEnd();
@@ -134,6 +137,12 @@ internal sealed class PeerReceiver(
                         "Closed the connection from {Node} because of a protocol violation ({Violation}). Check that both "
                             + "nodes run compatible versions.",
                         _link.Peer, happened.Verdict);
+                    break;
+                case InboundEventKind.Stalled:
+                    Log.Warning(
+                        "Closed the connection from {Node}, because it has stopped within a large message. Messages from other "
+                            + "nodes wait for that memory.",
+                        _link.Peer);
                     break;
                 case InboundEventKind.Ended:
                     lives = false;

@@ -12,8 +12,9 @@ namespace ActorUdp.Endpoints;
 /// <para><b>What it owns:</b> all that this node knows about the peer. Other threads post requests to the link.</para>
 /// <para>
 /// <b>What a restart keeps:</b> the link, with the connection and all messages. Only the socket and datagrams that haven't left are
-/// lost, and loss recovery repeats those. A connection whose state is inconsistent is replaced, and <see cref="EndpointActor"/> says
-/// when the actor gives up. In both cases, the unacknowledged messages are reported, and the next message dials again.
+/// lost, and loss recovery repeats those. But an exception inside the connection may leave data that counts as sent, and that no
+/// packet has. That connection is replaced, and <see cref="EndpointActor"/> says when the actor gives up. In both cases, the
+/// unacknowledged messages are reported, and the next message dials again.
 /// </para>
 /// </remarks>
 internal sealed class PeerSender : EndpointActor, ISender
@@ -29,6 +30,9 @@ internal sealed class PeerSender : EndpointActor, ISender
     private readonly DatagramTrain _train;
     private readonly SendRetry _retry = new();
     private long _rttRecordedAt;
+
+    // Whether an exception may leave the connection half changed, or lose one of its events.
+    private bool _isChanging;
 
     public PeerSender(OutboundLink link, RestartBudget restarts, OutboundLinks outbound, InboundLinks inbound, MeteredNode metered)
         : base(link, link.Peer, EndpointKind.Sender, restarts)
@@ -86,7 +90,9 @@ internal sealed class PeerSender : EndpointActor, ISender
         // 4. Choose the path: UDP or TCP. The class PeerDialing decides that.
         // 5. Send datagrams (Transmit).
         // 6. End the connection if nobody wants the peer any more.
+        _isChanging = true;
         var more = _link.Turn.Run(this, connection, now);
+        _isChanging = false;
 
         // 7. Let other threads see the result.
         _link.RegisterIds();
@@ -131,7 +137,12 @@ internal sealed class PeerSender : EndpointActor, ISender
         return true;
     }
 
-    void ISender.Collect(MonotonicNanos now) => _link.AkkaLink?.Collect(now);
+    void ISender.Collect(MonotonicNanos now)
+    {
+        _isChanging = false;
+        _link.AkkaLink?.Collect(now);
+        _isChanging = true;
+    }
 
     void ISender.OnRefused()
     {
@@ -145,6 +156,7 @@ internal sealed class PeerSender : EndpointActor, ISender
     bool ISender.Transmit(RouteWork work, MonotonicNanos now)
     {
         // Messages that wait outside the send queues move there first.
+        _isChanging = false;
         var connection = _link.Connection;
         var more = _link.AkkaLink?.OnTurn(work, now) == true;
         _link.RaiseTransmitting();
@@ -163,10 +175,13 @@ internal sealed class PeerSender : EndpointActor, ISender
             _link.DialLimits.OnAnswered();
         if (!connection.IsMuted)
             more |= SendDatagrams(connection, now);
+        _isChanging = true;
         return more;
     }
 
     protected override void Close(CloseLink close) => _link.Turn.Close(close.Reason);
+
+    protected override bool IsInconsistentAfter(Exception reason) => _link.IsInterrupted || base.IsInconsistentAfter(reason);
 
     protected override bool TryReplaceConnection()
     {
@@ -194,8 +209,7 @@ internal sealed class PeerSender : EndpointActor, ISender
     protected override void PostStop()
     {
         _train.Clear();
-        using (_link.Owner.Enter())
-            _socket.Close();
+        _link.OnSenderStopped(_isChanging);
         base.PostStop();
     }
 
@@ -226,7 +240,9 @@ internal sealed class PeerSender : EndpointActor, ISender
                 more = MayContinue(_train.Send());
                 break;
             }
+            _isChanging = true;
             var length = connection.PollTransmit(_train.NextDatagram, _train.Parts, now);
+            _isChanging = false;
             if (length == 0)
             {
                 MayContinue(_train.Send());

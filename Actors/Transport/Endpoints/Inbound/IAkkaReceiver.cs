@@ -5,8 +5,11 @@ namespace ActorUdp.Endpoints;
 /// <summary>Takes Akka's messages from one connection. Only its receiver actor calls it.</summary>
 internal interface IAkkaReceiver
 {
-    /// <summary>A message has arrived. Its bytes are valid only during the call.</summary>
+    /// <summary>A message has arrived. Its bytes are valid only during the call. After an exception, it isn't taken.</summary>
     void OnMessage(in InboundMessage message);
+
+    /// <summary>Takes the messages that are behind the last one in the receive buffer. After an exception, none is taken.</summary>
+    void TakeFollowing(int lane);
 
     /// <summary>The turn has processed all received datagrams, so their messages can be passed on together.</summary>
     void OnBatchEnd();

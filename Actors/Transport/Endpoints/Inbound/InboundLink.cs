@@ -25,6 +25,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
         _links = links;
         Connection = connection;
         connection.Owner = Owner;
+        connection.Memory.Wake = Wake;
         Peer = NameOf(connection);
         Path = (ArrivalPath)connection.ValidatedPath!;
         AcceptedAt = services.Clock.Now.Value;

@@ -61,6 +61,7 @@ internal sealed class InboundLinks(
     /// <summary>Removes a connection, so that its dialer gets Resets. The caller stops its actor. May be called again.</summary>
     public void Remove(InboundLink link)
     {
+        link.Connection.Memory.Close();
         if (!connections.Remove(link))
             return;
         threads.Release(EndpointKind.Receiver, link.Thread);

@@ -1,5 +1,6 @@
 using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
+using ActorUdp.Protocol;
 using ActorUdp.Security;
 using ActorUdp.Sockets;
 using ActorUdp.Timing;
@@ -25,7 +26,8 @@ internal sealed class NodeServices
         Log = Events.Wrap(TransportLog.Of(system));
         Environment = TransportEnvironment.Of(system);
         Settings = remoting is null ? OfChannels(settings) : settings;
-        Protocol = MachineLimits.Apply(remoting is null ? settings : WithHeaders(settings)).Validate();
+        Memory = new MemoryBudget(Environment.Heap, Environment.BeforeAllocation);
+        Protocol = MachineLimits.Apply(remoting is null ? settings : WithHeaders(settings)).Validate() with { Memory = Memory };
         Clock = new TransportClock(Environment.Time);
         Callbacks = new CallbackLog(Log, Environment.Time);
         Tls = remoting is null
@@ -41,6 +43,9 @@ internal sealed class NodeServices
     public UdpSettings Settings { get; }
 
     public ProtocolSettings Protocol { get; }
+
+    /// <summary>Limits what all connections and queues keep for peers.</summary>
+    public MemoryBudget Memory { get; }
 
     /// <summary>Akka's remoting on this transport, or null.</summary>
     public IRemoting? Remoting { get; }

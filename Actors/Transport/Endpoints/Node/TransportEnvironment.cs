@@ -6,8 +6,8 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Endpoints;
 
 /// <summary>
-/// Clock, network, platform and random numbers of a transport. The default is the machine's; tests attach another one before the
-/// transport starts. Immutable and thread-safe.
+/// Clock, network, platform, heap and random numbers of a transport. The default is the machine's; tests attach another one before
+/// the transport starts. Immutable and thread-safe.
 /// </summary>
 internal sealed record TransportEnvironment
 {
@@ -20,6 +20,12 @@ internal sealed record TransportEnvironment
     public IDatagramNetwork Network { get; init; } = SystemNetwork.Instance;
 
     public Platform Platform { get; init; } = Platform.OfProcess;
+
+    /// <summary>The memory that .NET may use, in bytes. A container limits it.</summary>
+    public long Heap { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    /// <summary>Called before a buffer for messages is allocated. Specs throw exceptions there.</summary>
+    public Action? BeforeAllocation { get; init; }
 
     /// <summary>Source of unpredictable IDs. Thread-safe.</summary>
     public RandomNumberGenerator Random { get; init; } = RandomNumberGenerator.Create();

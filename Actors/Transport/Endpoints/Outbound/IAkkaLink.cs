@@ -16,6 +16,9 @@ internal interface IAkkaLink
     /// </summary>
     bool IsHeardOnFlow { get; }
 
+    /// <summary>Whether a process that claims the address is connected, and may never have had its port.</summary>
+    bool MayBeClient { get; }
+
     /// <summary>Whether the node has a connection to Akka's own remoting, and may lack ActorUdp. Any thread.</summary>
     bool MayBePlain { get; }
 

@@ -119,6 +119,9 @@ internal sealed class OutboundLink : EndpointLink
     /// <inheritdoc cref="IPeerUse.CarriesAnswers"/>
     public bool CarriesAnswers => _carriesAnswers;
 
+    /// <summary>Whether the last sender actor has failed while it changed the connection.</summary>
+    public bool IsInterrupted { get; private set; }
+
     /// <summary>Whether the link is removed from the table. It then accepts no messages.</summary>
     public bool IsRemoved => _isRemoved;
 
@@ -144,7 +147,7 @@ internal sealed class OutboundLink : EndpointLink
     public MonotonicNanos PortClosedAt => new(Volatile.Read(ref _portClosedAt));
 
     /// <summary>Whether the peer's closed UDP port shows that its process has ended.</summary>
-    public bool HasEnded => IsRefused && !_dialing.NeedsTcp && AkkaLink?.MayBePlain != true;
+    public bool HasEnded => AreDatagramsRefused && !IsOnlyDialer && !_dialing.NeedsTcp && AkkaLink?.MayBePlain != true;
 
     /// <summary>
     /// When the port that the peer needs was last found closed, also if that is its TCP port. Null: it wasn't, or the peer has
@@ -154,7 +157,9 @@ internal sealed class OutboundLink : EndpointLink
     {
         get
         {
-            if (!IsRefused || Route.Responds)
+            if (!AreDatagramsRefused || Route.Responds)
+                return null;
+            if (IsOnlyDialer && AkkaLink?.MayBeClient != false)
                 return null;
 
             // A node without ActorUdp has no UDP port, and one that has just accepted a connection over TCP may still answer.
@@ -167,10 +172,9 @@ internal sealed class OutboundLink : EndpointLink
     }
 
     // Datagrams are refused, and the peer isn't heard in another way.
-    private bool IsRefused =>
-        Waits.Unavailable?.Reason == UnavailableReason.Refused && AkkaLink?.IsHeardOnFlow != true && !IsOnlyDialer;
+    private bool AreDatagramsRefused => Waits.Unavailable?.Reason == UnavailableReason.Refused && AkkaLink?.IsHeardOnFlow != true;
 
-    // No process has ever answered at the address, but one is connected that advertises it.
+    // No process has answered this link, but one is connected that advertises it.
     private bool IsOnlyDialer => Connection.RemoteUid == 0 && Array.Exists(_inbound.DialersAt(Peer), dialer => dialer.IsActive);
 
     /// <summary>The application requests this peer.</summary>
@@ -277,6 +281,15 @@ internal sealed class OutboundLink : EndpointLink
     public bool TryReopenForAnswer() =>
         Array.Find(_inbound.DialersAt(Peer), dialer => dialer.WasHeardRecently) is { } dialer && OnPeerHeard(dialer);
 
+    /// <summary>An instance of the sender actor stops or restarts. Its sockets close.</summary>
+    /// <param name="isInterrupted">The value of <see cref="IsInterrupted"/> from now on.</param>
+    public void OnSenderStopped(bool isInterrupted)
+    {
+        using var owned = Owner.Enter();
+        IsInterrupted = isInterrupted;
+        _socket.Close();
+    }
+
     /// <summary>Called by the sender actor.</summary>
     public void RaiseTransmitting() => Transmitting?.Invoke();
 
@@ -292,7 +305,7 @@ internal sealed class OutboundLink : EndpointLink
             Events.Publish(happened, refusal: null);
     }
 
-    /// <summary>Replaces a connection with inconsistent state. The sender actor has reported its unacknowledged messages.</summary>
+    /// <summary>Replaces a connection whose state may be inconsistent. The sender actor has reported its unacknowledged messages.</summary>
     public void ReplaceConnection()
     {
         var old = Connection;
@@ -301,6 +314,7 @@ internal sealed class OutboundLink : EndpointLink
         _numbered = NewConnection();
         _connections.Totals.Add(Connection);
         _connections.Totals.Remove(old);
+        old.Memory.Close();
         RegisterIds();
     }
 
@@ -328,6 +342,7 @@ internal sealed class OutboundLink : EndpointLink
             // That was reported when it was detected.
         }
         _connections.Totals.Remove(Connection);
+        Connection.Memory.Close();
         Turn.End(Services.Clock.Now);
 
         // The application may have requested the peer meanwhile, and then no limit applies.

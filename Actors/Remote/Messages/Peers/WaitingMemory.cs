@@ -1,0 +1,87 @@
+using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
+using ActorUdp.Protocol;
+
+namespace ActorUdp.Remote.Messages;
+
+/// <summary>Applies the rules of the <see cref="SendMemory"/> to the messages that wait for all peers. Thread-safe.</summary>
+internal sealed class WaitingMemory(LocalNode local)
+{
+    // Giving up a connection's messages must free at least this part of what is missing.
+    private const int WorthwhilePart = 32;
+
+    private readonly Lock _lock = new();
+
+    // Replaced under the lock.
+    private volatile WaitingMessages[] _silent = [];
+    private long _givenUp;
+
+    public SendMemory Budget => field ??= local.Services.Memory.Sending;
+
+    /// <summary>What waits outside the send queues.</summary>
+    public long Bytes => local.HasTransport ? Budget.Waiting : 0;
+
+    /// <summary>How much the silent peers must give up now. What waits for its dead letter is as good as free.</summary>
+    public long Missing
+    {
+        get
+        {
+            var givenUp = Volatile.Read(ref _givenUp);
+            return Budget.HasRoomFor(-givenUp) ? 0 : Math.Max(0, Budget.InReserve - givenUp);
+        }
+    }
+
+    /// <summary>Whether memory is missing, and giving up so many bytes would help.</summary>
+    public bool IsMuchOfMissing(long bytes) => Missing > 0 && bytes >= Missing / WorthwhilePart;
+
+    /// <summary>Counts a message that begins to wait for a peer.</summary>
+    /// <returns>Why it can't wait; null if it can.</returns>
+    public Rejection? TryReserve(in OutboundWireRecord record, WaitingMessages peer, bool isForced)
+    {
+        // Under the lock, so that large messages of several threads don't all get the same memory.
+        lock (_lock)
+        {
+            var size = record.Size - (Budget.Shared.Contains(record.Payload) ? record.Payload.Length : 0);
+            if (!isForced && !Admits(size, peer))
+                return RefusalOf(size);
+            Budget.Shared.Add(record.Payload);
+            Budget.AddWaiting(record.Size);
+        }
+        if (Missing > 0)
+            Array.ForEach(_silent, static silent => silent.Wake());
+        return null;
+    }
+
+    public void Release(in OutboundWireRecord record)
+    {
+        Budget.Shared.Remove(record.Payload);
+        Budget.AddWaiting(-record.Size);
+    }
+
+    public void SetSilent(WaitingMessages peer, bool isSilent)
+    {
+        lock (_lock)
+        {
+            _silent = isSilent ? [.. _silent, peer] : [.. _silent.Where(other => other != peer)];
+            Budget.HasSilentPeers = _silent.Length > 0;
+        }
+    }
+
+    /// <summary>Counts messages from when they are given up until their dead letters are published.</summary>
+    public void AddGivenUp(long bytes) => Interlocked.Add(ref _givenUp, bytes);
+
+    private bool Admits(long size, WaitingMessages peer)
+    {
+        if (Budget.Admits(size))
+            return true;
+        return !peer.IsSilent && Budget.AdmitsBefore(size, peer.AllBytes, _silent.Sum(static silent => silent.AllBytes));
+    }
+
+    private Rejection RefusalOf(long size)
+    {
+        var limit = SettingUnits.Format(Budget.Limit);
+        return size > Budget.Limit
+            ? new(UnsentReason.MessageTooLarge, $"{size} bytes exceed half of this process's memory, {limit}")
+            : new(UnsentReason.QueueFull, $"waiting messages already use half of this process's memory, {limit}");
+    }
+}
