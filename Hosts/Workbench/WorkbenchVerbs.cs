@@ -4,6 +4,7 @@ using ActorUdp.Cli.Console;
 using ActorUdp.Workbench.Bench;
 using ActorUdp.Workbench.Compare;
 using ActorUdp.Workbench.Fuzz;
+using ActorUdp.Workbench.Heaps;
 using ActorUdp.Workbench.Lab;
 using ActorUdp.Workbench.Lab.Forwarding;
 using ActorUdp.Workbench.Numbers;
@@ -53,6 +54,7 @@ internal static class WorkbenchVerbs
     [
         MemberNode.CreateVerb<BenchNode>(),
         TunForwarder.Create(),
+        ProcessVerb.Create(HeapNodes.VerbName, HeapNodes.RunAsync),
         ProcessVerb.Create(NumberNode.VerbName, NumberNode.RunAsync),
         ProcessVerb.Create(ParityNode.VerbName, ParityNode.RunAsync),
         ProcessVerb.Create(SoakClient.VerbName, SoakClient.RunAsync),
