@@ -130,7 +130,7 @@ public sealed class FailedCallsSpec : HeapNodesSpec
         var a = Start(UdpOnly + Restarts, EnvironmentOf("sender", calls));
         var b = Start(UdpOnly + Restarts, EnvironmentOf("receiver", calls));
         _ofMembers = calls == "members" ? _fault : null;
-        Subscriber.Add<DeadLetter>(a, letter => Interlocked.Add(ref _reported, letter.Message is Order or byte[] ? 1 : 0));
+        Subscriber.Add<DeadLetter>(a, letter => Interlocked.Add(ref _reported, letter.Message is Order or byte[]? 1 : 0));
         Subscriber.Add<MessagesUndelivered>(a, lost => Interlocked.Add(ref _reported, lost.Count));
         Subscriber.Add<MessageDropped>(b, _ => Interlocked.Increment(ref _reported));
         var stores = new IActorRef[Recipients];
