@@ -48,9 +48,6 @@ internal sealed class PeerOutbox
 
     public PeerAddress Peer { get; }
 
-    /// <summary>The number of replicas at this address. Owned by the registry.</summary>
-    public int Replicas { get; set; }
-
     /// <summary>Whether the application knows that the peer is unreachable. Owned by <see cref="PeerWatcher"/>.</summary>
     public bool IsReported { get; set; }
 

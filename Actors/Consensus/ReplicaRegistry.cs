@@ -36,6 +36,9 @@ public sealed class ReplicaRegistry
     // Held while entries change. Arrays are replaced, so that readers need no lock.
     private readonly Lock _changing = new();
 
+    // Guarded by that lock.
+    private readonly Dictionary<PeerAddress, HashSet<Entry>> _entriesAt = [];
+
     internal ReplicaRegistry(TransportCore core, ConsensusOptions options)
     {
         _core = core;
@@ -98,8 +101,19 @@ public sealed class ReplicaRegistry
 
     /// <summary>Lists the replicas at an address.</summary>
     /// <param name="address">The address.</param>
-    public IReadOnlyList<ReplicaId> At(PeerAddress address) =>
-        [.. _shards.SelectMany(shard => shard.Value.Where(entry => entry.Peer.Peer == address).Select(entry => new ReplicaId(shard.Key, entry.Replica)))];
+    public IReadOnlyList<ReplicaId> At(PeerAddress address)
+    {
+        ulong[] shards;
+        lock (_changing)
+            shards = [.. _entriesAt.GetValueOrDefault(address, []).Select(entry => entry.Shard)];
+        return
+        [
+            .. from shard in shards.Order().Distinct()
+               from entry in _shards.GetValueOrDefault(shard, [])
+               where entry.Peer.Peer == address
+               select new ReplicaId(shard, entry.Replica),
+        ];
+    }
 
     internal PeerOutbox? FindPeer(PeerAddress address) => _peers.GetValueOrDefault(address);
 
@@ -186,7 +200,9 @@ public sealed class ReplicaRegistry
 
     private void Put(ulong shard, Entry added)
     {
-        added.Peer.Replicas++;
+        if (!_entriesAt.TryGetValue(added.Peer.Peer, out var entries))
+            _entriesAt[added.Peer.Peer] = entries = new(ReferenceEqualityComparer.Instance);
+        entries.Add(added);
         var before = _shards.GetValueOrDefault(shard, []);
         _shards[shard] = [.. before.Where(entry => entry.Replica != added.Replica), added];
         foreach (var replaced in before.Where(entry => entry.Replica == added.Replica))
@@ -215,8 +231,11 @@ public sealed class ReplicaRegistry
         entry.IsRemoved = true;
         if (entry.LearnedFrom is { } host)
             _learned.Remove(host);
-        if (--entry.Peer.Replicas == 0)
+        var entries = _entriesAt[entry.Peer.Peer];
+        entries.Remove(entry);
+        if (entries.Count == 0)
         {
+            _entriesAt.Remove(entry.Peer.Peer);
             _peers.TryRemove(entry.Peer.Peer, out _);
             entry.Peer.Close();
         }

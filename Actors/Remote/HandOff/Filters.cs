@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote.HandOff;
@@ -6,18 +5,40 @@ namespace ActorUdp.Remote.HandOff;
 /// <summary>The filters of one node, except those of shards, and their clock. Thread-safe.</summary>
 internal sealed class Filters(LocalNode local)
 {
-    private ImmutableList<MailboxFilter> _all = [];
+    private readonly Lock _lock = new();
+    private readonly HashSet<MailboxFilter> _all = [];
+
+    // A copy of that set; null after a change.
+    private MailboxFilter[]? _copy;
 
     public TimeProvider Time => local.Clock.Provider;
 
     public MonotonicNanos Now => local.Clock.Now;
 
     /// <summary>The filters of running actors, including those that have stepped aside.</summary>
-    public IEnumerable<T> All<T>() => Volatile.Read(ref _all).OfType<T>();
+    public IEnumerable<T> All<T>()
+    {
+        lock (_lock)
+            return (_copy ??= [.. _all]).OfType<T>();
+    }
 
-    public void Add(MailboxFilter filter) => ImmutableInterlocked.Update(ref _all, all => all.Add(filter));
+    public void Add(MailboxFilter filter)
+    {
+        lock (_lock)
+        {
+            _all.Add(filter);
+            _copy = null;
+        }
+    }
 
-    public void OnEnded(MailboxFilter filter) => ImmutableInterlocked.Update(ref _all, all => all.Remove(filter));
+    public void OnEnded(MailboxFilter filter)
+    {
+        lock (_lock)
+        {
+            if (_all.Remove(filter))
+                _copy = null;
+        }
+    }
 
     public void OnFault(MailboxFilter filter, Exception fault) => local.Checks.OnFault(HandOffInternals.Name, filter.Self.Path, fault);
 }

@@ -153,6 +153,11 @@ internal sealed class RegionFilter(
         var message = envelope.Message;
         if (message.GetType() == _ordinary && !Relay.IsOn)
             return true;
+        if (message is ShardEnded ended)
+        {
+            Moves.OnShardEnded(ended.Shard, Now);
+            return false;
+        }
         if (Relay.TryTake(envelope) || Relay.TryAnswer(envelope))
             return false;
         var now = Now;
@@ -189,12 +194,12 @@ internal sealed class RegionFilter(
             case ActorIdentity when Fence.NumberOf(message) is { } number:
                 Moves.OnFenced(number, now);
                 return false;
-            case Terminated { ActorRef.Path.Parent: var parent }:
-                if (!parent.Equals(Self.Path))
+            case Terminated { ActorRef.Path: var path }:
+                if (!path.Parent.Equals(Self.Path))
                     return true;
 
                 // The shard may come back, and that is only believed after the answer to a question.
-                PollSoon();
+                Self.Tell(new ShardEnded(Uri.UnescapeDataString(path.Name)), ActorRefs.NoSender);
                 return Moves.OnLast(envelope, beginsLeave: false, endsShard: true, now);
             case not (ActorIdentity or Identify):
                 _ordinary = message.GetType();
@@ -229,7 +234,9 @@ internal sealed class RegionFilter(
 
     // The application's extractor must not get the answers to this filter's questions.
     protected override bool PassesAside(in Envelope envelope) =>
-        Fence.NumberOf(envelope.Message) is null && HandOffInternals.KindOf(envelope.Message.GetType()) != ShardingMessage.CurrentRegions;
+        envelope.Message is not ShardEnded
+        && Fence.NumberOf(envelope.Message) is null
+        && HandOffInternals.KindOf(envelope.Message.GetType()) != ShardingMessage.CurrentRegions;
 
     // A coordinator that has lost its state answers, but doesn't know these shards.
     private long MeasureIgnored(long now)
@@ -260,4 +267,7 @@ internal sealed class RegionFilter(
         }
         BeginRelay();
     }
+
+    /// <summary>It follows the <c>Terminated</c> of a shard through the mailbox.</summary>
+    private sealed record ShardEnded(string Shard) : IFilterMessage;
 }

@@ -49,7 +49,8 @@ internal sealed class ShardFilter(
                 // A shard that has stashed it gets it here a second time. The limit still runs from the first.
                 (_since, _isDraining) = (_since ?? Now.Value, true);
                 Hold(envelope);
-                break;
+                Drain(Now.Value);
+                return false;
             case ShardingMessage.Passivate:
                 if (HandOffInternals.StopMessageOf(envelope.Message) is not PoisonPill
                     || !ActorInternals.CanBeOvertaken(TracedSender.Remove(envelope.Sender)))
@@ -64,27 +65,53 @@ internal sealed class ShardFilter(
                 if (identity is not { MessageId: Question, Subject: var entity })
                     return true;
                 if (Self.Path.Equals(entity?.Path.Parent))
-                    _passivating.Add(new(entity!, Now.Value));
-                break;
+                    BeginPassivation(entity!);
+                return false;
             default:
                 _ordinary = type;
                 return true;
         }
-        Poll();
-        return false;
     }
 
     protected override void Poll()
     {
         var now = Now.Value;
-        _passivating.RemoveAll(one =>
-        {
-            if (!one.IsOver(now))
-                return false;
-            leftovers.Expect(one.Entity);
-            one.Entity.Tell(PoisonPill.Instance, Self);
+        _passivating.RemoveAll(one => TryEnd(one, now));
+        Drain(now);
+    }
+
+    protected override void GiveUp() => _passivating.ForEach(one => one.Entity.Tell(PoisonPill.Instance, Self));
+
+    protected override bool PassesAside(in Envelope envelope)
+    {
+        if (envelope.Message is not ActorIdentity { MessageId: Question, Subject: var entity })
             return true;
-        });
+        if (Self.Path.Equals(entity?.Path.Parent))
+            entity!.Tell(PoisonPill.Instance, Self);
+        return false;
+    }
+
+    // Only a tick examines all entities.
+    private void BeginPassivation(IActorRef entity)
+    {
+        var now = Now.Value;
+        var passivation = new Passivation(entity, now);
+        _passivating.Add(passivation);
+        if (TryEnd(passivation, now))
+            _passivating.RemoveAt(_passivating.Count - 1);
+    }
+
+    private bool TryEnd(Passivation passivation, long now)
+    {
+        if (!passivation.IsOver(now))
+            return false;
+        leftovers.Expect(passivation.Entity);
+        passivation.Entity.Tell(PoisonPill.Instance, Self);
+        return true;
+    }
+
+    private void Drain(long now)
+    {
         if (Held.Count == 0)
             return;
         var kept = HandOffInternals.KeptBy(Cell);
@@ -100,17 +127,6 @@ internal sealed class ShardFilter(
         (_isStopping, _isDraining) = (true, false);
     }
 
-    protected override void GiveUp() => _passivating.ForEach(one => one.Entity.Tell(PoisonPill.Instance, Self));
-
-    protected override bool PassesAside(in Envelope envelope)
-    {
-        if (envelope.Message is not ActorIdentity { MessageId: Question, Subject: var entity })
-            return true;
-        if (Self.Path.Equals(entity?.Path.Parent))
-            entity!.Tell(PoisonPill.Instance, Self);
-        return false;
-    }
-
     private bool MayDrain() => members.MayWait && leave.Step switch
     {
         LeaveStep.NotBegun => true,
@@ -120,8 +136,7 @@ internal sealed class ShardFilter(
 
     // No wait can save these messages.
     private int KeptBehindEndlessBacklogs() =>
-        leave.Unfinished.Where(entity => Self.Path.Equals(entity.Path.Parent))
-            .Sum(entity => HandOffInternals.KeptFor(Cell, entity));
+        Cell.GetChildren().Where(leave.Unfinished.Contains).Sum(entity => HandOffInternals.KeptFor(Cell, entity));
 
     /// <param name="kept">The messages that the shard itself still has, for entities that start or passivate.</param>
     /// <param name="now">The current time.</param>

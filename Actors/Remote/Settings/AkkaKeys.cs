@@ -106,7 +106,8 @@ internal static partial class AkkaKeys
         : null;
 
     private static bool HasKnown(string path, HoconValue section) =>
-        section.GetObject() is { } items && items.Items.Keys.Any(key => AkkaReference.All.Defaults.ContainsKey($"{path}.{key}"));
+        Substitutions.SectionOf(section) is { } items
+        && items.Items.Keys.Any(key => AkkaReference.All.Defaults.ContainsKey($"{path}.{key}"));
 
     /// <summary>Finds the key that was probably meant: a similar one of the same section, or the same one of another section.</summary>
     private static string? Suggest(string path, string key, HoconValue value)

@@ -39,7 +39,7 @@ internal static class SettingsReader
             if (section.GetValue(name) is { } value && !value.IsObject())
                 problems.Add(NotASection($"{SettingKeys.Section}.{name}", value.GetString()));
         }
-        problems.AddRange(FindSecrets(section.Root, SettingKeys.Section));
+        problems.AddRange(FindSecrets(section.Root, SettingKeys.Section, seen: []));
         HashSet<UdpSettingKey> found = [];
         foreach (var key in SettingKeys.All)
         {
@@ -75,12 +75,17 @@ internal static class SettingsReader
     }
 
     /// <summary>A node that ignored a secret would run without TLS, and Akka could print it.</summary>
-    private static IEnumerable<ConfigurationProblem> FindSecrets(HoconValue value, string path)
+    private static IEnumerable<ConfigurationProblem> FindSecrets(HoconValue value, string path, HashSet<HoconObject> seen)
     {
         const string Message = "a secret doesn't belong here. Save it in a file, and name that file in actor-udp.tls.secret-file";
-        return path == $"{SettingKeys.Section}.tls.secret" || (value.IsString() && SecretText.IsIn(value.GetString()))
-            ? [new(ProblemSeverity.Error, path, null, Message, ProblemKind.WrongValue)]
-            : value.GetObject()?.Items.SelectMany(item => FindSecrets(item.Value, $"{path}.{item.Key}")) ?? [];
+        if (path == $"{SettingKeys.Section}.tls.secret" || (value.IsString() && SecretText.IsIn(value.GetString())))
+            return [new(ProblemSeverity.Error, path, null, Message, ProblemKind.WrongValue)];
+        if (Substitutions.SectionOf(value) is not { } section)
+            return [];
+
+        // In this section, the name of a key counts, too.
+        var isNew = seen.Add(section) || path == $"{SettingKeys.Section}.tls";
+        return isNew ? section.Items.SelectMany(item => FindSecrets(item.Value, $"{path}.{item.Key}", seen)) : [];
     }
 
     private static string KeyOf(ConfigurationProblem problem) => problem.Key;

@@ -1,33 +1,62 @@
 namespace ActorUdp.Configuration;
 
 /// <summary>
-/// Finds substitutions (<c>${path}</c>) that Akka.NET accepts but can't resolve. Reading them would give wrong values or overflow
-/// the stack.
+/// Follows substitutions (<c>${path}</c>). They let many paths lead to one value, so code that visits values must visit each one
+/// only once.
 /// </summary>
 internal static class Substitutions
 {
-    /// <summary>Describes the first such substitution, or returns null.</summary>
-    public static string? FindProblem(HoconValue root) => FindProblem(root, root, new HashSet<HoconValue>(ReferenceEqualityComparer.Instance));
-
-    private static string? FindProblem(HoconValue root, HoconValue value, HashSet<HoconValue> parents)
+    /// <summary>
+    /// Describes the first substitution that Akka.NET accepts but can't resolve, or returns null. Reading it would give a wrong
+    /// value or overflow the stack.
+    /// </summary>
+    public static string? FindProblem(HoconValue root)
     {
-        if (!parents.Add(value))
-            return "a substitution refers to itself";
-        foreach (var element in value.Values)
+        // False: the search is still inside the value.
+        Dictionary<HoconValue, bool> isChecked = new(ReferenceEqualityComparer.Instance);
+        Stack<(HoconValue Value, bool IsEnd)> open = new([(root, false)]);
+        while (open.TryPop(out var next))
         {
-            var problem = element switch
+            var value = next.Value;
+            if (next.IsEnd)
             {
-                // Akka.NET resolves them to the root.
-                HoconSubstitution substitution when substitution.ResolvedValue == root => "Akka.NET doesn't support optional substitutions: ${?…}",
-                HoconSubstitution { ResolvedValue: { } resolved } => FindProblem(root, resolved, parents),
-                HoconObject section => section.Items.Values.Select(item => FindProblem(root, item, parents)).FirstOrDefault(p => p is not null),
-                HoconArray array => array.Select(item => FindProblem(root, item, parents)).FirstOrDefault(p => p is not null),
-                _ => null,
-            };
-            if (problem is not null)
-                return problem;
+                isChecked[value] = true;
+                continue;
+            }
+            if (!isChecked.TryAdd(value, false))
+            {
+                if (isChecked[value])
+                    continue;
+
+                // Akka.NET resolves optional ones to the root.
+                return value == root
+                    ? "Akka.NET doesn't support optional substitutions: ${?…}"
+                    : "a substitution refers to itself";
+            }
+            open.Push((value, true));
+            foreach (var part in value.Values.SelectMany(PartsOf).Reverse())
+                open.Push((part, false));
         }
-        parents.Remove(value);
         return null;
     }
+
+    /// <summary>
+    /// Like <see cref="HoconValue.GetObject"/>, whose time doubles with each substitution that refers to another one. No
+    /// substitution may refer to itself.
+    /// </summary>
+    public static HoconObject? SectionOf(HoconValue value)
+    {
+        var first = value.Values.FirstOrDefault();
+        while (first is HoconSubstitution substitution)
+            first = substitution.ResolvedValue?.Values.FirstOrDefault();
+        return first as HoconObject;
+    }
+
+    private static IEnumerable<HoconValue> PartsOf(IHoconElement element) => element switch
+    {
+        HoconSubstitution { ResolvedValue: { } resolved } => [resolved],
+        HoconObject section => section.Items.Values,
+        HoconArray array => array,
+        _ => [],
+    };
 }

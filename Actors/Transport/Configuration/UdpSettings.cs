@@ -230,7 +230,7 @@ public sealed record UdpSettings : ProtocolSettings
     public long ReceiveQueue { get; init => field = Choose(value); } = 4 << 20;
 
     /// <summary>
-    /// The size of Akka messages that may wait for a peer because its send queues are full or it doesn't respond.
+    /// The size of all Akka messages that a peer hasn't confirmed: in its send queues, and waiting before them.
     /// </summary>
     [Setting("send-queue.overflow", "1 MiB", "64 GiB")]
     public long OverflowQueue { get; init => field = Choose(value); } = 256 << 20;

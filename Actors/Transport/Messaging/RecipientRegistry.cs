@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
 using System.Text;
 
 namespace ActorUdp.Messaging;
@@ -11,6 +12,9 @@ internal sealed class RecipientRegistry
     // Held while a name changes, so that the replaced recipient is revoked exactly once.
     private readonly Lock _changing = new();
 
+    // Guarded by that lock.
+    private readonly Dictionary<IActorRef, HashSet<string>> _namesOfActors = [];
+
     public void Register(string name, Recipient recipient)
     {
         RecipientName.Check(name);
@@ -18,7 +22,10 @@ internal sealed class RecipientRegistry
         {
             _byName.TryGetValue(name, out var before);
             _byName[name] = recipient;
-            before?.Revoke();
+            if (before is not null)
+                Revoke(name, before);
+            if (recipient.Actor is { } actor)
+                (CollectionsMarshal.GetValueRefOrAddDefault(_namesOfActors, actor, out _) ??= []).Add(name);
         }
     }
 
@@ -26,9 +33,10 @@ internal sealed class RecipientRegistry
     {
         lock (_changing)
         {
-            var had = _byName.TryRemove(name, out var before);
-            before?.Revoke();
-            return had;
+            if (!_byName.TryRemove(name, out var before))
+                return false;
+            Revoke(name, before);
+            return true;
         }
     }
 
@@ -37,11 +45,9 @@ internal sealed class RecipientRegistry
     {
         lock (_changing)
         {
-            foreach (var entry in _byName)
-            {
-                if (actor.Equals(entry.Value.Actor) && _byName.TryRemove(entry))
-                    entry.Value.Revoke();
-            }
+            _namesOfActors.Remove(actor, out var names);
+            foreach (var name in names ?? [])
+                Unregister(name);
         }
     }
 
@@ -50,5 +56,15 @@ internal sealed class RecipientRegistry
         Span<char> name = stackalloc char[RecipientName.MaximumNameBytes];
         var length = Encoding.UTF8.GetChars(utf8, name);
         return _byName.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name[..length], out var found) ? found : null;
+    }
+
+    private void Revoke(string name, Recipient recipient)
+    {
+        recipient.Revoke();
+        if (recipient.Actor is not { } actor || !_namesOfActors.TryGetValue(actor, out var names))
+            return;
+        names.Remove(name);
+        if (names.Count == 0)
+            _namesOfActors.Remove(actor);
     }
 }

@@ -20,19 +20,22 @@ internal static partial class ForeignTypes
         // Akka doesn't load the class of a transport that isn't enabled, such as that of the legacy section.
         if (!config.IsEmpty && !TransportSections.Names(config).Contains(TransportSections.Legacy))
             config.GetValue(TransportSections.Legacy)?.GetObject()?.Items.Remove("transport-class");
-        isComplete = config.IsEmpty || !Remove(config.Root, "", file, problems);
+        isComplete = config.IsEmpty || !Remove(config.Root, "", file, problems, seen: []);
         return [.. problems.DistinctBy(problem => problem.Message)];
     }
 
-    private static bool Remove(HoconValue section, string path, string file, List<ConfigurationProblem> problems)
+    private static bool Remove(
+        HoconValue section, string path, string file, List<ConfigurationProblem> problems, HashSet<HoconObject> seen)
     {
+        if (Substitutions.SectionOf(section) is not { } content || !seen.Add(content))
+            return false;
         var hasRemoved = false;
-        var items = section.GetObject()?.Items ?? [];
+        var items = content.Items;
         foreach ((var key, var value) in items.ToList())
         {
-            if (value.IsObject())
+            if (Substitutions.SectionOf(value) is not null)
             {
-                hasRemoved |= Remove(value, $"{path}{key}.", file, problems);
+                hasRemoved |= Remove(value, $"{path}{key}.", file, problems, seen);
                 continue;
             }
             foreach (var text in value.IsString() ? [value.GetString()] : value.GetArray().Where(item => item.IsString()).Select(item => item.GetString()))

@@ -116,6 +116,21 @@ public sealed class RegionHandOffSpec
     public void All_limits_together_end_before_Akka_stops_a_region_that_leaves() =>
         Assert.InRange(Enum.GetValues<HandOffWait>().Sum(wait => wait.Limit()), 1, (9 * MonotonicNanos.PerSecond) - 1);
 
+    [Fact]
+    public void A_message_about_one_shard_does_not_examine_the_others()
+    {
+        const int Shards = 1_000;
+        _region.Home = "self";
+        _region.Stops = true;
+
+        for (var shard = 0; shard < Shards; shard++)
+            _handOff.OnHandOff($"{shard}", "HandOff", _now);
+        for (var shard = 0; shard < Shards; shard++)
+            _handOff.OnAnswer("coordinator", _now);
+
+        Assert.InRange(_region.Looks, 0, Shards);
+    }
+
     private void HandOffAndStop()
     {
         _region.Home = "self";
@@ -145,6 +160,8 @@ public sealed class RegionHandOffSpec
 
         public bool Stops { get; set; }
 
+        public int Looks { get; private set; }
+
         public string Self => "self";
 
         public string? Coordinator { get; set; } = "coordinator";
@@ -167,7 +184,11 @@ public sealed class RegionHandOffSpec
 
         public bool HasBuffer(string shard) => false;
 
-        public bool IsStopping(string shard) => Stops;
+        public bool IsStopping(string shard)
+        {
+            Looks++;
+            return Stops;
+        }
 
         public void Release(string message) => Done.Add(message);
 

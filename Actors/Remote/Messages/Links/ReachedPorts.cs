@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net;
 using ActorUdp.Endpoints;
 
@@ -10,17 +9,38 @@ namespace ActorUdp.Remote.Messages;
 /// </summary>
 internal sealed class ReachedPorts
 {
-    private readonly ConcurrentDictionary<OutboundLink, IPEndPoint> _ports = [];
+    private readonly Lock _lock = new();
+    private readonly Dictionary<OutboundLink, IPEndPoint> _ports = [];
+    private readonly Dictionary<IPEndPoint, HashSet<OutboundLink>> _links = [];
 
     /// <summary>Notes the port of a link.</summary>
     /// <returns>Whether another name leads there, too. That may be right: an ingress tells names apart by TLS.</returns>
     public bool AddAndIsShared(OutboundLink link, IPEndPoint port)
     {
-        _ports[link] = port;
-        if (link.IsRemoved)
+        lock (_lock)
+        {
             Remove(link);
-        return _ports.Any(other => other.Value.Equals(port) && other.Key.Peer != link.Peer);
+            var links = _links.GetValueOrDefault(port) ?? [];
+            if (!link.IsRemoved)
+            {
+                _ports[link] = port;
+                _links[port] = links;
+                links.Add(link);
+            }
+            return links.Any(other => other.Peer != link.Peer);
+        }
     }
 
-    public void Remove(OutboundLink link) => _ports.TryRemove(link, out _);
+    public void Remove(OutboundLink link)
+    {
+        lock (_lock)
+        {
+            if (!_ports.Remove(link, out var port))
+                return;
+            var links = _links[port];
+            links.Remove(link);
+            if (links.Count == 0)
+                _links.Remove(port);
+        }
+    }
 }

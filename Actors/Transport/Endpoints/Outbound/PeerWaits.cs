@@ -64,12 +64,21 @@ internal sealed class PeerWaits(OutboundLink link)
     /// <summary>Completes when another attempt to send on a lane may have another result than BackPressured.</summary>
     public Task WhenSpace(int lane)
     {
-        var waiter = new SpaceWaiter(lane, link.Connection.Epoch, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        var epoch = link.Connection.Epoch;
+        SpaceWaiter waiter;
         lock (_lock)
         {
             if (link.IsRemoved)
                 return Task.CompletedTask;
-            (_spaceWaiters ??= []).Add(waiter);
+
+            // All callers of a lane share a task, because each turn looks at the list.
+            _spaceWaiters ??= [];
+            waiter = _spaceWaiters.Find(other => other.Lane == lane && other.Epoch == epoch);
+            if (waiter == default)
+            {
+                waiter = new(lane, epoch, new(TaskCreationOptions.RunContinuationsAsynchronously));
+                _spaceWaiters.Add(waiter);
+            }
         }
         link.Wake();
         return waiter.Source.Task;

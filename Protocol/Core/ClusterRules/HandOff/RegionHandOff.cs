@@ -109,11 +109,16 @@ internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TR
     // The shards that this region was told to give up, until it hears of their next home.
     private readonly HashSet<string> _givenUp = [];
 
-    // The shards whose homes may be outdated: while they stop (null), and until the answer to a question.
-    private readonly Dictionary<string, long?> _stopped = [];
+    // The shards whose homes may be outdated: while they stop, and until the answer to a question.
+    private readonly HashSet<string> _stopping = [];
+    private readonly Dictionary<string, long> _stopped = [];
+
+    // The shards that have got HandOff since the last call. One that doesn't run stops at once.
+    private readonly List<string> _justReleased = [];
     private readonly CoordinatorQuestions<TRegion> _coordinator = new(() => region.Coordinator, region.Ask);
 
     private readonly Dictionary<long, (Fence Fence, TMessage Begin)> _fences = [];
+    private readonly Dictionary<string, List<Fence>> _fencesOfShards = [];
     private readonly List<(string Shard, TMessage HandOff, long Until)> _handOffs = [];
 
     // The messages that would stop the region, and the answers that they wait for.
@@ -127,7 +132,7 @@ internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TR
     private long _questions;
 
     /// <summary>Whether <see cref="Poll"/> must be called again soon.</summary>
-    public bool IsWaiting => _fences.Count + _handOffs.Count + _last.Count > 0 || _stopped.ContainsValue(null);
+    public bool IsWaiting => _fences.Count + _handOffs.Count + _last.Count + _stopping.Count > 0;
 
     /// <summary>Whether the current coordinator gives this region no more shards.</summary>
     public bool IsLeaveKnown => _informed?.Equals(region.Coordinator) == true && _coordinator.IsAnswered(_lastQuestion);
@@ -156,7 +161,9 @@ internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TR
         home ??= FencesFor(shard).FirstOrDefault()?.Home;
         if (home is null || !region.TryFence(home, shard, ++_questions))
             return true;
-        _fences[_questions] = (new(_questions, home, shard, HandOffWait.Fence, now.Value), begin);
+        var fence = new Fence(_questions, home, shard, HandOffWait.Fence, now.Value);
+        _fences[_questions] = (fence, begin);
+        _fencesOfShards[shard] = [.. FencesFor(shard), fence];
         region.ReleaseBegin(shard);
         return false;
     }
@@ -165,8 +172,10 @@ internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TR
     public bool OnHandOff(string shard, TMessage handOff, MonotonicNanos now)
     {
         _givenUp.Add(shard);
-        _handOffs.Add((shard, handOff, now.Value + HandOffWait.Start.Limit()));
-        Poll(now);
+        CheckJustReleased();
+        if (!TryHandOff(shard, handOff, isLate: false))
+            _handOffs.Add((shard, handOff, now.Value + HandOffWait.Start.Limit()));
+        TryReleaseLast(now);
         return false;
     }
 
@@ -223,7 +232,7 @@ internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TR
         _endedShards += endsShard ? 1 : 0;
         _last.Add(message);
         AnnounceLeave();
-        Poll(now);
+        Continue(now);
         return false;
     }
 
@@ -231,46 +240,47 @@ internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TR
     public void OnFenced(long number, MonotonicNanos now)
     {
         _lastFences.Remove(number);
-        if (_fences.Remove(number, out var move))
-            region.Acknowledge(move.Fence.Shard!, move.Begin);
-        Poll(now);
+        if (_fences.TryGetValue(number, out var move))
+            EndFence(move.Fence, move.Begin);
+        Continue(now);
     }
 
     /// <summary>A coordinator has answered a question.</summary>
     public void OnAnswer(TRegion? from, MonotonicNanos now)
     {
         _coordinator.OnAnswer(from);
-        Poll(now);
+        Continue(now);
+    }
+
+    /// <summary>The region may have processed the end of a shard.</summary>
+    public void OnShardEnded(string shard, MonotonicNanos now)
+    {
+        CheckStopping(shard);
+        Continue(now);
     }
 
     /// <summary>Ends the waits that are over. Call it only when the region has processed all that was released.</summary>
+    /// <remarks>It examines all shards, so it is only for a timer. The methods for messages examine their own shard.</remarks>
     public void Poll(MonotonicNanos now)
     {
-        foreach (var (shard, question) in _stopped.ToArray())
+        foreach (var (shard, question) in _stopped)
         {
-            // The region has just told the coordinator that the shard has stopped. If it leaves, it only asks when it must,
-            // because the answer would be a dead letter.
-            if (question is null && !region.IsStopping(shard))
-                _stopped[shard] = region.IsLeaving || _informed is not null ? _coordinator.Next : _coordinator.Ask();
-            else if (question is { } asked && _coordinator.IsAnswered(asked))
+            if (_coordinator.IsAnswered(question))
                 _stopped.Remove(shard);
         }
+        _justReleased.Clear();
+        foreach (var shard in _stopping)
+            CheckStopping(shard);
         foreach (var (fence, begin) in _fences.Values.ToArray())
         {
             if (Continues(fence, fence.Since + region.MoveTime, now))
                 continue;
-            _fences.Remove(fence.Number);
             _lastFences.Remove(fence.Number);
             region.OnTimeout(HandOffWait.Fence, fence.Shard, now.Value - fence.Since);
-            region.Acknowledge(fence.Shard!, begin);
+            EndFence(fence, begin);
         }
         _handOffs.RemoveAll(held => TryHandOff(held.Shard, held.HandOff, isLate: now.Value >= held.Until));
-        if (_last.Count == 0 || !(HasWork(_endedShards) || SayFarewell(now)))
-            return;
-        (_endedShards, _isFenced) = (0, false);
-        _lastFences.Clear();
-        _last.ForEach(region.Release);
-        _last.Clear();
+        TryReleaseLast(now);
     }
 
     /// <summary>Ends all waits for good. The region then knows what it would know with Akka alone.</summary>
@@ -286,8 +296,52 @@ internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TR
         _last.ForEach(region.Release);
     }
 
-    private IEnumerable<Fence> FencesFor(string shard) =>
-        _fences.Values.Select(move => move.Fence).Where(fence => fence.Shard == shard);
+    private void Continue(MonotonicNanos now)
+    {
+        CheckJustReleased();
+        TryReleaseLast(now);
+    }
+
+    private void CheckJustReleased()
+    {
+        foreach (var shard in _justReleased)
+            CheckStopping(shard);
+        _justReleased.Clear();
+    }
+
+    private void CheckStopping(string shard)
+    {
+        if (!_stopping.Contains(shard) || region.IsStopping(shard))
+            return;
+        _stopping.Remove(shard);
+
+        // The region has just told the coordinator that the shard has stopped. If it leaves, it only asks when it must, because
+        // the answer would be a dead letter.
+        _stopped[shard] = region.IsLeaving || _informed is not null ? _coordinator.Next : _coordinator.Ask();
+    }
+
+    private void TryReleaseLast(MonotonicNanos now)
+    {
+        if (_last.Count == 0 || !(HasWork(_endedShards) || SayFarewell(now)))
+            return;
+        (_endedShards, _isFenced) = (0, false);
+        _lastFences.Clear();
+        _last.ForEach(region.Release);
+        _last.Clear();
+    }
+
+    private List<Fence> FencesFor(string shard) => _fencesOfShards.GetValueOrDefault(shard) ?? [];
+
+    private void EndFence(Fence fence, TMessage begin)
+    {
+        var shard = fence.Shard!;
+        var open = FencesFor(shard);
+        open.Remove(fence);
+        if (open.Count == 0)
+            _fencesOfShards.Remove(shard);
+        _fences.Remove(fence.Number);
+        region.Acknowledge(shard, begin);
+    }
 
     /// <summary>Whether to keep waiting for an answer. The limit begins again with each progress, until Akka's own.</summary>
     private bool Continues(Fence fence, long latest, MonotonicNanos now)
@@ -340,12 +394,13 @@ internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TR
     /// </summary>
     private bool MayBeOutdated(string shard)
     {
-        if (!_stopped.TryGetValue(shard, out var question) || (question is { } asked && _coordinator.IsAnswered(asked)))
+        if (_stopping.Contains(shard))
+            return true;
+        if (!_stopped.TryGetValue(shard, out var question) || _coordinator.IsAnswered(question))
             return false;
 
         // The region repeats its request for the home, and the last question may be lost.
-        if (question is not null)
-            _coordinator.Ask();
+        _coordinator.Ask();
         return true;
     }
 
@@ -361,7 +416,9 @@ internal sealed class RegionHandOff<TMessage, TRegion>(IShardRegion<TMessage, TR
         if (isHome)
             region.ReleaseBegin(shard);
         _begun.Remove(shard);
-        _stopped[shard] = null;
+        _stopped.Remove(shard);
+        _stopping.Add(shard);
+        _justReleased.Add(shard);
         region.Release(handOff);
         return true;
     }
