@@ -2,6 +2,7 @@ using System.CommandLine;
 using ActorUdp.Workbench.Bench.Deploy;
 using ActorUdp.Workbench.Bench.Failover;
 using ActorUdp.Workbench.Bench.Flood;
+using ActorUdp.Workbench.Bench.Growth;
 using ActorUdp.Workbench.Bench.ManyPeers;
 using ActorUdp.Workbench.Bench.Nodes;
 using ActorUdp.Workbench.Bench.Remote;
@@ -35,6 +36,7 @@ internal static class BenchCommand
         DeployVerb.Create(),
         NodesVerb.Create(),
         ClusterVerb.Create(),
+        GrowthVerb.Create(),
     };
 
     private static BenchVerb Throughput()

@@ -22,6 +22,7 @@ public class BenchCommandSpec
     [InlineData("replicas --tls --vs plain,tcp-tls")]
     [InlineData("stream --replicas")]
     [InlineData("cluster --peers 3,30 --rest 1s --runs 2 --tls --json")]
+    [InlineData("growth --only recipients,groups --runs 1 --json")]
     [InlineData("flood --rate 500 --seconds 10 --runs 3")]
     public void What_is_right_is_taken(string line) => Assert.Empty(Parse(line).Errors);
 
