@@ -44,10 +44,10 @@ public sealed class UdpRemoteActorRefProvider : RemoteActorRefProvider, IRemoteA
 
     ActorPath IActorRefProvider.TempPath() => _wiring!.Callers.NextPath();
 
-    IActorRef IActorRefProvider.ResolveActorRef(string path) => UdpActorRef.Dated(ResolveActorRef(path));
+    IActorRef IActorRefProvider.ResolveActorRef(string path) => UdpActorRef.Dated(ResolveActorRef(MessageLimits.CheckPath(path)));
 
     IInternalActorRef IRemoteActorRefProvider.ResolveActorRefWithLocalAddress(string path, Address localAddress) =>
-        (IInternalActorRef)UdpActorRef.Dated(ResolveActorRefWithLocalAddress(path, localAddress));
+        (IInternalActorRef)UdpActorRef.Dated(ResolveActorRefWithLocalAddress(MessageLimits.CheckPath(path), localAddress));
 
     IActorRef IActorRefProvider.RootGuardianAt(Address address) => RootGuardianAt(_wiring!.OtherProtocols.Check(address));
 

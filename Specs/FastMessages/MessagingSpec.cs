@@ -132,7 +132,7 @@ public sealed class MessagingSpec
         string[] reasons =
         [
             "Messages of type ActorUdp.Specs.FastMessages.Messages.Visitor keep Akka's format: ActorUdp.Specs.FastMessages.Messages.Visitor would lose its field _visits",
-            "Some messages of type ActorUdp.Specs.FastMessages.Messages.TreeNode keep Akka's format: contains more than 100 objects inside each other, or cycles",
+            "Some messages of type ActorUdp.Specs.FastMessages.Messages.TreeNode keep Akka's format: contains a cycle",
             "Some messages of type ActorUdp.Specs.FastMessages.Messages.AnyContent keep Akka's format: AnyContent.Content contains Akka.Actor.Identify",
         ];
         foreach (var reason in reasons)

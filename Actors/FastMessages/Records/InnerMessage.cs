@@ -21,6 +21,10 @@ internal static class InnerMessage
             writer.WriteNil();
             return;
         }
+
+        // A struct has no other identity than its box.
+        if (!state.TryDescend(ref writer, type.IsValueType ? value : null))
+            return;
         writer.WriteArrayHeader(2);
         var known = state.Parts.Count - 1;
         while (known >= 0 && !ReferenceEquals(state.Parts[known], format))
@@ -35,6 +39,7 @@ internal static class InnerMessage
             writer.WriteString(format.EncodedManifest);
         }
         format.Write(ref writer, value, options);
+        state.Ascend();
     }
 
     public static T Read<T>(ref MessagePackReader reader, MessagePackSerializerOptions options)

@@ -59,6 +59,7 @@ internal sealed class RecordFormat<T> : MessageFormat, IPayloadReader
         buffer.ResetWrittenCount();
         using var options = RecordOptions.Rent(_actors, _formats);
         options.Locates = !IsReported;
+        options.Output = buffer;
         var writer = new MessagePackWriter(buffer);
         _formatter.Serialize(ref writer, (T)message, options);
         writer.Flush();

@@ -1,3 +1,4 @@
+using System.Buffers;
 using ActorUdp.Remote.Serializers;
 using MessagePack;
 
@@ -8,14 +9,17 @@ namespace ActorUdp.FastMessages.Records;
 /// </summary>
 internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
 {
-    // MessagePack reads more levels. Each object has up to two.
-    private const int MaximumDepth = 100;
+    // MessagePack reads 500 levels. The innermost one isn't counted here if it is a collection of simple values.
+    private const int MaximumDepth = 499;
 
     [ThreadStatic]
     private static RecordOptions? _idle;
 
     private readonly JsonGraph _written = new();
     private readonly List<object> _read = [];
+
+    // The objects and collections around the current value.
+    private readonly Held[] _around = new Held[MaximumDepth];
     private object? _unfit;
     private int _depth;
 
@@ -32,6 +36,9 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
 
     /// <summary>The message that is read.</summary>
     public ArraySegment<byte> Message { get; set; }
+
+    /// <summary>The message that is written.</summary>
+    public ArrayBufferWriter<byte>? Output { get; set; }
 
     /// <summary>Whether to find out where a problem is.</summary>
     public bool Locates { get; set; }
@@ -54,6 +61,8 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
         _read.Clear();
         Parts.Clear();
         Message = default;
+        Output = null;
+        Array.Clear(_around, 0, _depth);
         (Problem, _unfit, _depth) = (null, null, 0);
         _idle = this;
     }
@@ -80,23 +89,33 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
             writer.Write(number);
             return false;
         }
-        if (Problem is null && _depth == MaximumDepth)
-            Fail(this, $"contains more than {MaximumDepth} objects inside each other, or cycles");
-        if (Problem is not null)
-        {
-            writer.WriteNil();
-            return false;
-        }
-        _depth++;
-        return true;
+        return TryDescend(ref writer, value);
     }
 
     /// <summary>Ends an object. It gets a number only now, so that readers know each object that others refer to.</summary>
     public void Leave(object value)
     {
-        _depth--;
+        Ascend();
         _written.Add(value);
     }
+
+    /// <summary>Begins a level, as each formatter must that may call itself. Writes nil if the message doesn't fit.</summary>
+    /// <param name="writer">The writer.</param>
+    /// <param name="value">What the level writes; null if another level finds each cycle through it.</param>
+    public bool TryDescend(ref MessagePackWriter writer, object? value)
+    {
+        if (Problem is null && FindExcess(value) is { } excess)
+            Fail(this, excess);
+        if (Problem is not null)
+        {
+            writer.WriteNil();
+            return false;
+        }
+        _around[_depth++].Value = value;
+        return true;
+    }
+
+    public void Ascend() => _around[--_depth].Value = null;
 
     /// <summary>Begins and ends an object that contains no others. Returns false if <see cref="TryEnter"/> would, and changes nothing then.</summary>
     public bool TryAddFlat(object value) => Problem is null && _depth < MaximumDepth && _written.FindOrAdd(value) == 0;
@@ -109,6 +128,24 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
 
     /// <summary>Returns an object that was read before.</summary>
     public object Find(int number) => _read[number - 1];
+
+    private string? FindExcess(object? value)
+    {
+        if (_depth == MaximumDepth)
+            return "contains 500 or more levels";
+
+        // Lists that share their items can grow without an end.
+        if (_depth > 1 && Output?.WrittenCount > Actors.Encoder?.MaximumMessage)
+            return "is larger than actor-udp.maximum-message-size";
+        if (value is null)
+            return null;
+        foreach (var outer in _around.AsSpan(0, _depth))
+        {
+            if (ReferenceEquals(outer.Value, value))
+                return "contains a cycle";
+        }
+        return null;
+    }
 }
 
 /// <summary>Protects against attackers who choose the keys of dictionaries.</summary>

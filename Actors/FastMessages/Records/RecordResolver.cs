@@ -61,7 +61,9 @@ internal sealed class RecordResolver : IFormatterResolver
                 ? _others.Select(resolver => resolver.GetFormatter<T>()).FirstOrDefault(formatter => formatter is not null)
                 : null;
             known ??= DynamicGenericResolver.Instance.GetFormatter<T>()!;
-            return Exact(RecordSchema.HasKeys(typeof(T)) ? new KeyedFormatter<T>(known)! : known);
+            if (RecordSchema.HasKeys(typeof(T)))
+                return Exact(new KeyedFormatter<T>(known)!);
+            return Exact(RecordSchema.MayNest(typeof(T)) ? new LevelFormatter<T>(known) : known);
         }
 
         private static IMessagePackFormatter<T> Exact(IMessagePackFormatter<T> formatter) =>

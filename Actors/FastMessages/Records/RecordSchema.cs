@@ -112,6 +112,14 @@ internal sealed class RecordSchema
     /// <summary>Whether a type is a set or dictionary.</summary>
     public static bool HasKeys(Type type) => type.IsGenericType && !type.IsInterface && KindOf(type) is "set" or "map";
 
+    /// <summary>Whether a common type is a collection or a tuple with other items than simple values.</summary>
+    public static bool MayNest(Type type)
+    {
+        var items = type.IsSZArray ? [type.GetElementType()!] : type.GetGenericArguments();
+        var areSimple = Array.TrueForAll(items, item => item.IsEnum || _values.ContainsKey(item));
+        return !areSimple && Nullable.GetUnderlyingType(type) is null;
+    }
+
     /// <summary>The types of collections that can be in a member of an interface. Those that can't are null.</summary>
     public static Type?[] CollectionsOf(Type declared)
     {

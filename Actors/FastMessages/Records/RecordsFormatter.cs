@@ -90,6 +90,9 @@ internal sealed class RecordsFormatter<T>(RecordFormatter<T> single) : IMessageP
 
     private void Write(ref MessagePackWriter writer, ReadOnlySpan<T?> items, RecordOptions state)
     {
+        // A cycle through this list also passes one of its items.
+        if (!state.TryDescend(ref writer, value: null))
+            return;
         writer.WriteArrayHeader(items.Length);
         for (var next = 0; next < items.Length; next++)
         {
@@ -98,6 +101,7 @@ internal sealed class RecordsFormatter<T>(RecordFormatter<T> single) : IMessageP
             if (next < items.Length)
                 single.Serialize(ref writer, items[next], state);
         }
+        state.Ascend();
     }
 
     private void Read(ref MessagePackReader reader, Span<T?> items, RecordOptions state)

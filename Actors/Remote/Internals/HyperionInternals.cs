@@ -6,7 +6,7 @@ namespace ActorUdp.Remote.Internals;
 /// </summary>
 internal static class HyperionInternals
 {
-    private const string Package = "Akka.Serialization.Hyperion";
+    public const string Package = "Akka.Serialization.Hyperion";
 
     public static AkkaFeature Feature() => new(
         "AllowListHyperionSerializer",

@@ -66,6 +66,11 @@ internal sealed class AkkaEntrance : RemoteTransport
             DeadLetters.Reject(message, sender, to, Rejection.ShuttingDown);
             return;
         }
+        if (MessageLimits.FindExcessToSend(message, _local) is { } excess)
+        {
+            DeadLetters.Reject(message, sender, to, Rejection.NotSerializable(excess));
+            return;
+        }
         if (Provider.RemoteSettings.LogSend && _local.MessageLog.IsDebugEnabled)
             _local.MessageLog.Debug("sending {Content} to {Recipient} from {Sender}", MessageText.Of(message), recipient, sender);
         if (Filter?.TryTake(message, sender, to) == true)

@@ -91,6 +91,9 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
 
     public override int Identifier { get; }
 
+    /// <summary><c>actor-udp.maximum-message-size</c>. It is set before the first message to another node.</summary>
+    public int MaximumSize { get; set; } = int.MaxValue;
+
     /// <summary>Returns the serializer that has read a message with this identifier, if it is one of this class.</summary>
     public static AkkaJsonSerializer? ReaderOf(object message, int identifier, Serialization serialization)
     {
@@ -135,7 +138,8 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
 
     private JsonText Write(object message, object? outgoing)
     {
-        if (HasAkkasSettings(out var converters) && TryWrite(message, converters) is { } output)
+        var maximumSize = outgoing is null ? int.MaxValue : MaximumSize;
+        if (HasAkkasSettings(out var converters) && TryWrite(message, converters, maximumSize) is { } output)
         {
             var isLossy = output.MayLose || output.NeedsExactReader;
             return isLossy && IsCorrected(message, outgoing) ? Correct(message, output) : new(output, array: null);
@@ -145,8 +149,8 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
         try
         {
             if (!IsCorrected(message, outgoing))
-                return new(output: null, base.ToBinary(message));
-            var rules = new JsonRules(system, Settings);
+                return new(output: null, JsonDepth.Write(Settings, message, maximumSize));
+            var rules = new JsonRules(system, Settings, maximumSize);
             var numbers = new ObjectNumbers();
             var text = rules.Write(message, numbers);
             return new(output: null, LossFinder.Correct(rules, message!, text, numbers) ?? text);
@@ -249,14 +253,21 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
 
     /// <summary>Returns null if only Newtonsoft can write the message, or knows why it can't be written.</summary>
     /// <remarks>The caller disposes the result.</remarks>
-    private JsonOutput? TryWrite(object message, List<JsonConverter>? converters)
+    private JsonOutput? TryWrite(object message, List<JsonConverter>? converters, int maximumSize)
     {
         var output = JsonOutput.Rent(system, converters);
         var isWritten = false;
+        var isTooLarge = false;
+        output.MaximumSize = maximumSize;
         try
         {
             _message!.Write(output, message, hasNumber: true);
             isWritten = !output.HasFailed;
+        }
+        catch (MessageLimitException)
+        {
+            isTooLarge = true;
+            throw;
         }
         catch (Exception) when (!output.IsCalling)
         {
@@ -266,7 +277,7 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
         {
             if (!isWritten)
             {
-                if (!output.IsCalling)
+                if (!output.IsCalling && !isTooLarge)
                     RecordedGetter.Use(output.Values);
                 output.Dispose();
             }
@@ -305,7 +316,9 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
         try
         {
             // Compiled code only runs with Akka's settings, to which the application may have added converters.
-            var rules = output.Converters is null ? _akkasRules ??= new(system, Settings) : new(system, Settings);
+            var rules = output.Converters is null
+                ? _akkasRules ??= new(system, Settings, MaximumSize)
+                : new(system, Settings, MaximumSize);
             var corrected = LossFinder.Correct(rules, message, output.WrittenMemory, numbers: null);
             isKept = corrected is null;
             return new(isKept ? output : null, corrected);
@@ -344,19 +357,23 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
         {
             if (TryReadExact(exact) is { } message)
                 return message;
-
-            // The application may change its contracts between messages.
-            var hasAkkasContracts = Settings.ContractResolver == _resolver && _resolver is { IsUnchanged: true };
-            var reader = hasAkkasContracts
-                ? _exactReader!
-                : new ExactReader(system, Settings, JsonSerializer.CreateDefault(Settings).ContractResolver);
-            return reader.Read(exact);
         }
         finally
         {
             WatchedResolver.Use(outer);
         }
+        return ReadExactWithNewtonsoft(exact);
     }
+
+    private object ReadExactWithNewtonsoft(ArraySegment<byte> exact) => RunNewtonsoft(exact, () =>
+    {
+        // The application may change its contracts between messages.
+        var hasAkkasContracts = Settings.ContractResolver == _resolver && _resolver is { IsUnchanged: true };
+        var reader = hasAkkasContracts
+            ? _exactReader!
+            : new ExactReader(system, Settings, JsonSerializer.CreateDefault(Settings).ContractResolver);
+        return reader.Read(exact);
+    });
 
     /// <summary>Disposes the input. Fails if only Newtonsoft can read the message, or knows why it can't be read.</summary>
     private static (bool IsRead, object? Message) TryRead(JsonSlot slot, JsonInput rented)
@@ -391,12 +408,17 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
     private object ReadCopy(ReadOnlySpan<byte> bytes) =>
         Serialization.WithTransport(system, (Json: this, Bytes: bytes.ToArray()), static state => state.Json.ReadWithNewtonsoft(state.Bytes, null));
 
-    private object ReadWithNewtonsoft(byte[] bytes, Type? type)
+    private object ReadWithNewtonsoft(byte[] bytes, Type? type) => RunNewtonsoft(bytes, () => base.FromBinary(bytes, type));
+
+    private object RunNewtonsoft(ReadOnlySpan<byte> json, Func<object> read) =>
+        JsonDepth.IsDeep(json) ? DeepStack.Run(system, () => WithResolver(read))! : WithResolver(read);
+
+    private object WithResolver(Func<object> read)
     {
         var outer = UseResolver();
         try
         {
-            return base.FromBinary(bytes, type);
+            return read();
         }
         finally
         {

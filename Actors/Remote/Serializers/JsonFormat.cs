@@ -23,6 +23,9 @@ internal abstract class JsonFormat(Type type, byte[]? name = null, params IEnume
     /// <summary>Whether an object of this type may say that it equals one of another type.</summary>
     public bool MayEqualOthers { get; } = PlainCode.MayEqualOtherTypes(type);
 
+    /// <inheritdoc cref="PlainCode.ComparesChains"/>
+    public bool ComparesChains { get; } = PlainCode.ComparesChains(type);
+
     /// <summary>Whether a converter takes the type or one of its parts. The answer can change between messages.</summary>
     public bool IsConverted(List<JsonConverter> converters)
     {

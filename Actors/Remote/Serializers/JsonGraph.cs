@@ -97,7 +97,7 @@ internal sealed class JsonGraph
         {
             // Not the reference: Newtonsoft takes an object for one around it if they are equal.
             var level = _levels[i];
-            if ((level.MayEqualOthers || level.Type == format.Handle) && _path[i].Value!.Equals(value))
+            if ((level.MayEqualOthers || level.Type == format.Handle) && IsLoop(_path[i].Value!, value, format))
                 return false;
         }
         return _depth < MaximumDepth;
@@ -128,6 +128,10 @@ internal sealed class JsonGraph
         _count = 0;
         _depth = 0;
     }
+
+    // See JsonDepth.Loops.
+    private static bool IsLoop(object outer, object value, JsonFormat format) =>
+        format.ComparesChains && outer.GetType() == format.Type ? ReferenceEquals(outer, value) : outer.Equals(value);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ref int SlotOf(object value)

@@ -53,6 +53,9 @@ internal sealed class JsonOutput : IDisposable
     /// <summary>The converters of the application; null: none.</summary>
     public List<JsonConverter>? Converters { get; private set; }
 
+    /// <summary><c>actor-udp.maximum-message-size</c>, if that applies.</summary>
+    public int MaximumSize { get; set; } = int.MaxValue;
+
     /// <summary>Whether the message contains something that only Newtonsoft can write.</summary>
     public bool HasFailed { get; private set; }
 
@@ -89,6 +92,7 @@ internal sealed class JsonOutput : IDisposable
         Graph.Clear();
         System = null!;
         Converters = null;
+        MaximumSize = int.MaxValue;
         IsCalling = false;
         Values = null;
         _length = 0;
@@ -392,6 +396,8 @@ internal sealed class JsonOutput : IDisposable
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void Grow(int length)
     {
+        if ((long)_length + length > MessageLimitException.LongestWritten(MaximumSize) && _length > MaximumSize)
+            throw MessageLimitException.TooLarge(MaximumSize);
         var size = Math.Max(2 * _buffer.Length, _length + length);
         var larger = IsRented(size) ? ArrayPool<byte>.Shared.Rent(size) : new byte[size];
         Written.CopyTo(larger);

@@ -46,6 +46,12 @@ internal static class PlainCode
             method.DeclaringType == typeof(object) || (isRecord && method.IsDefined(typeof(CompilerGeneratedAttribute))));
     }
 
+    /// <summary>Whether a type is a record class whose generated <c>Equals</c> may follow a chain of any length.</summary>
+    public static bool ComparesChains(Type type) => type.IsClass
+        && type.GetMethod(nameof(Equals), All | BindingFlags.ExactBinding, [type]) is { } equals
+        && equals.IsDefined(typeof(CompilerGeneratedAttribute))
+        && !HasPlainEquality(type);
+
     /// <summary>Whether code runs when an object is collected. It would also run for objects that are read again.</summary>
     public static bool HasFinalizer(Type type) => type.GetMethod("Finalize", All, [])?.DeclaringType != typeof(object);
 

@@ -12,7 +12,8 @@ namespace ActorUdp.Remote.Serializers;
 /// </remarks>
 /// <param name="system">The actor system.</param>
 /// <param name="listed">Returns <c>actor-udp.thread-safe-serializers</c>.</param>
-internal sealed class SerializerRule(ActorSystem system, Func<TextList> listed)
+/// <param name="onCreated">Gets Akka's serializers before they are used for a message.</param>
+internal sealed class SerializerRule(ActorSystem system, Func<TextList> listed, Action<Serializer> onCreated)
 {
     private const string Key = "actor-udp.thread-safe-serializers";
 
@@ -34,7 +35,7 @@ internal sealed class SerializerRule(ActorSystem system, Func<TextList> listed)
         {
             var serialization = system.Serialization;
             var tables = _tables;
-            return tables?.Serialization == serialization ? tables : _tables = new(serialization);
+            return tables?.Serialization == serialization && tables.IsComplete ? tables : _tables = Read(serialization);
         }
     }
 
@@ -59,7 +60,7 @@ internal sealed class SerializerRule(ActorSystem system, Func<TextList> listed)
     {
         try
         {
-            return system.Serialization.FindSerializerFor(message);
+            return Current.Serialization.FindSerializerFor(message);
         }
         catch (Exception)
         {
@@ -125,6 +126,25 @@ internal sealed class SerializerRule(ActorSystem system, Func<TextList> listed)
         return isKnown ? envelope.Message : null;
     }
 
+    private Tables Read(Serialization serialization)
+    {
+        var tables = new Tables(serialization);
+        Serializer?[] serializers;
+        try
+        {
+            serializers = tables.ById?.Values.ToArray() ?? [];
+        }
+        catch (Exception)
+        {
+            // The application is adding a serializer just now, so the next message reads the tables again.
+            return tables;
+        }
+        foreach (var serializer in serializers.OfType<Serializer>())
+            onCreated(serializer);
+        tables.Announced = serializers.Length;
+        return tables;
+    }
+
     // A type can be bound to a serializer that is in neither table, so this also notes what it finds.
     private bool IsUnlisted(Serializer own)
     {
@@ -183,5 +203,11 @@ internal sealed class SerializerRule(ActorSystem system, Func<TextList> listed)
 
         /// <summary>How many entries both had at the last search. They never lose one.</summary>
         public int Searched { get; set; }
+
+        /// <summary>How many serializers were passed on as new ones.</summary>
+        public int Announced { get; set; }
+
+        /// <summary>False if the application has added a serializer since then.</summary>
+        public bool IsComplete => Announced == (ById?.Count ?? 0);
     }
 }

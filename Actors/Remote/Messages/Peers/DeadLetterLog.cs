@@ -43,6 +43,7 @@ internal sealed class DeadLetterLog(LocalNode local, LaneChoice lanes)
             message switch
             {
                 Identify or ActorSelectionMessage { Message: Identify } => message,
+                _ when why.IsTooDeep => new DeadLetter($"{Envelopes.Open(message).GetType()}: {why.Text}", from, recipient),
                 ActorSelectionMessage selection => new DeadLetter(selection.Message, from, recipient),
                 _ => new DeadLetter(message, from, recipient),
             },
@@ -59,7 +60,9 @@ internal sealed class DeadLetterLog(LocalNode local, LaneChoice lanes)
             return;
         if (_lines.Value.IsDue(recipient.Path.Address, HashCode.Combine(why.Reason, isAboutType ? content.GetType() : null)))
         {
-            var path = message is ActorSelectionMessage selection ? UdpActorRef.PathOf(selection, recipient.Path.ToString()) : recipient.Path.ToString();
+            var path = message is ActorSelectionMessage { Elements.Length: <= MessageLimits.ShortSelection } selection
+                ? UdpActorRef.PathOf(selection, recipient.Path.ToString())
+                : recipient.Path.ToString();
             local.Log.Warning(
                 why.Cause,
                 "{MessageType} to {Recipient} isn't delivered: {Reason}. Others with the same reason are logged once a "

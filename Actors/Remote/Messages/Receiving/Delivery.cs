@@ -87,15 +87,25 @@ internal sealed class Delivery(
     }
 
     /// <summary>Deserializes a payload. Thread-safe.</summary>
-    public object Deserialize(InboundPart type, byte[] payload) => !type.IsBytes && Nesting.IsTooDeep(payload)
-        ? throw new SerializationException("messages are nested too deeply")
-        : type.Deserialize(_local.System, encoder.Protobuf, payload, encoder.Formats);
+    public object Deserialize(InboundPart type, byte[] payload)
+    {
+        if (type.IsBytes)
+            return payload;
+        var message = Nesting.IsDeep(payload) ? ReadDeep(type, payload) : Read(type, payload);
+        return MessageLimits.FindExcess(message, out _) is { } excess ? throw excess : message;
+    }
 
     public void DropInvalid(int length)
     {
         _local.Counters.Count(Verdict.BadEnvelope);
         Drop(MessageDropReason.BadEnvelope, $"{length} bytes");
     }
+
+    private object Read(InboundPart type, byte[] payload) =>
+        type.Deserialize(_local.System, encoder.Protobuf, payload, encoder.Formats);
+
+    // A method of its own, so that other messages allocate no closure.
+    private object ReadDeep(InboundPart type, byte[] payload) => DeepStack.Run(_local.System, () => Read(type, payload))!;
 
     private object DeserializeInTurn(InboundPart type, byte[] payload)
     {
@@ -182,7 +192,7 @@ internal sealed class Delivery(
         else if (message is ActorSelectionMessage selection)
         {
             // Here and not in the mailbox of the root guardian, which would change the order.
-            new ActorSelection(recipient, selection.Elements).Tell(selection.Message, sender);
+            Select(new(recipient, selection.Elements), selection.Message, sender);
         }
         else if (message is ISystemMessage system)
         {
@@ -195,6 +205,21 @@ internal sealed class Delivery(
             recipient.Tell(message, sender);
         }
     }
+
+    private void Select(ActorSelection selection, object message, IActorRef sender)
+    {
+        if (selection.Path.Length <= MessageLimits.ShortSelection)
+            selection.Tell(message, sender);
+        else
+            SelectDeep(selection, message, sender);
+    }
+
+    // Akka calls itself for each element.
+    private void SelectDeep(ActorSelection selection, object message, IActorRef sender) => DeepStack.Run(_local.System, () =>
+    {
+        selection.Tell(message, sender);
+        return null;
+    });
 
     private static void ForgetWatch(RemotePeer flow, IActorRef watchee, IInternalActorRef watcher) =>
         flow.OverflowQueue.TryPost(_ => flow.OverflowQueue.Watches!.OnTerminated(watchee, watcher));

@@ -149,7 +149,7 @@ internal sealed class InboundPart
             return true;
         }
         message = null;
-        return _details?.Parser is { } parser && !Nesting.IsTooDeep(payload) && _details.Attempts.MayTry()
+        return _details?.Parser is { } parser && !Nesting.IsDeep(payload) && _details.Attempts.MayTry()
             && _details.Attempts.OnResult(DirectProtobuf.TryRead(parser, payload, out message));
     }
 
@@ -228,7 +228,7 @@ internal sealed class InboundPart
         var provider = refs.Local.Provider;
 
         // Akka knows some paths without a host.
-        if (!ActorPath.TryParse(Path, out var path) || path.Depth == 0 || !path.Address.HasGlobalScope)
+        if (!ActorPath.TryParse(MessageLimits.CheckPath(Path), out var path) || path.Depth == 0 || !path.Address.HasGlobalScope)
             return provider.ResolveActorRefWithLocalAddress(Path, provider.DefaultAddress);
         return provider.HasAddress(path.Address)
             ? (IInternalActorRef)provider.ResolveActorRef(path)

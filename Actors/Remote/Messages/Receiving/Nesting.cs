@@ -1,3 +1,6 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.Serialization;
+
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
@@ -7,25 +10,31 @@ namespace ActorUdp.Remote.Messages;
 internal static class Nesting
 {
     // Two for each message inside another one. Protobuf itself allows 100 inside a message.
-    private const int MaximumDepth = 1_000;
+    private const int MaximumDepth = 1_200;
 
-    // Each level has at least a tag and a length, so smaller messages can't be too deep.
-    private const int MinimumLength = 2 * MaximumDepth;
+    // Any thread's stack has room for a failure at this depth (see DeepStack).
+    private const int Shallow = 128;
+
+    // Smaller messages aren't measured. They have room for 250 envelopes at most.
+    private const int MinimumLength = 2_000;
 
     // Serializers copy what is inside a message, and keep the copies of all levels at the same time.
     private const long MaximumCopied = 1 << 30;
 
     /// <summary>
-    /// Whether Protobuf messages are nested too deeply. Takes every field that may be a message for one. Other formats end at the first byte
-    /// that isn't valid.
+    /// Whether Protobuf messages need a <see cref="DeepStack"/>. Takes every field that may be a message for one. Other formats
+    /// end at the first byte that isn't valid.
     /// </summary>
-    public static bool IsTooDeep(ReadOnlySpan<byte> bytes)
+    /// <exception cref="SerializationException">They are nested too deeply for that, too.</exception>
+    [SkipLocalsInit]
+    public static bool IsDeep(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < MinimumLength)
             return false;
         Span<int> ends = stackalloc int[MaximumDepth];
         ends[0] = bytes.Length;
         var depth = 1;
+        var isDeep = false;
         var position = 0;
         long copied = 0;
         var maximumCopied = Math.Max(MaximumCopied, 16L * bytes.Length);
@@ -44,12 +53,15 @@ internal static class Nesting
             else if (length > 0)
             {
                 copied += length;
-                if (depth == MaximumDepth || copied > maximumCopied)
-                    return true;
+                if (depth == MaximumDepth)
+                    throw new SerializationException($"it has more than {MaximumDepth} levels of Protobuf");
+                if (copied > maximumCopied)
+                    throw new SerializationException($"its envelopes would need more than {maximumCopied} bytes of copies");
+                isDeep |= depth == Shallow;
                 ends[depth++] = position + length;
             }
         }
-        return false;
+        return isDeep;
     }
 
     /// <summary>Skips a field, but only the head of one that has a length.</summary>

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 
@@ -17,8 +18,11 @@ internal abstract class Origin(InboundLink link, PeerProcess? process)
     /// The origin of the messages that this thread reads. It can't be an argument, because serializers ask Akka's provider for
     /// the references in a message.
     /// </summary>
-    [field: ThreadStatic]
-    public static Origin? Current { get; set; }
+    public static Origin? Current
+    {
+        get => Unsafe.As<Origin>(DeepStack.Context);
+        set => DeepStack.Context = value;
+    }
 
     public InboundLink Link => link;
 

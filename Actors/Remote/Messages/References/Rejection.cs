@@ -23,5 +23,13 @@ internal readonly record struct Rejection(UnsentReason Reason, string Text, Exce
     /// <summary>Whether the log needs no line, because it already says why the node is gone.</summary>
     public bool IsKnown { get; init; }
 
-    public static Rejection NotSerializable(Exception cause) => new(UnsentReason.NotSerializable, "its serializer failed", cause);
+    /// <summary>Whether its <c>ToString</c>, which Akka's log calls for a dead letter, may overflow the stack.</summary>
+    public bool IsTooDeep { get; private init; }
+
+    public static Rejection NotSerializable(Exception cause) => cause.GetBaseException() switch
+    {
+        MessageLimitException { IsSize: true } limit => new(UnsentReason.MessageTooLarge, limit.Message),
+        MessageLimitException limit => new(UnsentReason.NotSerializable, limit.Message) { IsTooDeep = true },
+        _ => new(UnsentReason.NotSerializable, "its serializer failed", cause),
+    };
 }

@@ -7,7 +7,8 @@ internal sealed class RemoteRefs(LocalNode local, LaneChoice lanes)
 
     public LaneChoice Lanes => lanes;
 
-    public SerializerRule Serializers { get; } = new(local.System, () => local.Settings.ThreadSafeSerializers);
+    public SerializerRule Serializers { get; } = new(
+        local.System, () => local.Settings.ThreadSafeSerializers, serializer => MessageLimits.Apply(serializer, local));
 
     /// <summary>Akka passes each message for a reference to this object.</summary>
     public RemoteTransport Transport => field ??= ((IRemoteActorRefProvider)local.Provider).Transport;

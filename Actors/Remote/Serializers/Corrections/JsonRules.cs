@@ -1,12 +1,10 @@
-using System.Globalization;
-using System.Text;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>Akka's settings for JSON with the application's changes, as they were at one time. Thread-safe.</summary>
-internal sealed class JsonRules(ExtendedActorSystem system, JsonSerializerSettings settings)
+internal sealed class JsonRules(ExtendedActorSystem system, JsonSerializerSettings settings, int maximumSize = int.MaxValue)
 {
     private readonly JsonSerializer _serializer = JsonSerializer.CreateDefault(settings);
 
@@ -45,22 +43,8 @@ internal sealed class JsonRules(ExtendedActorSystem system, JsonSerializerSettin
     /// <param name="value">The value.</param>
     /// <param name="numbers">Gets its objects, unless the application numbers them itself.</param>
     /// <param name="converter">The converter of its member; null: none.</param>
-    public byte[] Write(object? value, ObjectNumbers numbers, JsonConverter? converter = null)
-    {
-        var serializer = JsonSerializer.CreateDefault(settings);
-        serializer.Formatting = Formatting.None;
-        if (serializer.ReferenceResolver?.GetType().Assembly == typeof(JsonSerializer).Assembly)
-            serializer.ReferenceResolver = numbers;
-        using var text = new StringWriter(CultureInfo.InvariantCulture);
-        using (var writer = new JsonTextWriter(text))
-        {
-            if (converter is { CanWrite: true })
-                converter.WriteJson(writer, value, serializer);
-            else
-                serializer.Serialize(writer, value);
-        }
-        return Encoding.UTF8.GetBytes(text.ToString());
-    }
+    public byte[] Write(object? value, ObjectNumbers numbers, JsonConverter? converter = null) =>
+        JsonDepth.Write(settings, value, maximumSize, numbers, converter);
 
     private JsonConverter? Matching(Type type)
     {
