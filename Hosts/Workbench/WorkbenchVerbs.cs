@@ -7,6 +7,7 @@ using ActorUdp.Workbench.Fuzz;
 using ActorUdp.Workbench.Heaps;
 using ActorUdp.Workbench.Lab;
 using ActorUdp.Workbench.Lab.Forwarding;
+using ActorUdp.Workbench.Lab.TcpModel;
 using ActorUdp.Workbench.Numbers;
 using ActorUdp.Workbench.Parity;
 using ActorUdp.Workbench.Parity.Nodes;
@@ -55,6 +56,7 @@ internal static class WorkbenchVerbs
         MemberNode.CreateVerb<BenchNode>(),
         TunForwarder.Create(),
         ProcessVerb.Create(HeapNodes.VerbName, HeapNodes.RunAsync),
+        KernelPath.Create(),
         ProcessVerb.Create(NumberNode.VerbName, NumberNode.RunAsync),
         ProcessVerb.Create(ParityNode.VerbName, ParityNode.RunAsync),
         ProcessVerb.Create(SoakClient.VerbName, SoakClient.RunAsync),

@@ -6,6 +6,7 @@ using ActorUdp.Harness;
 using ActorUdp.Workbench.Bench;
 using ActorUdp.Workbench.Lab.Acceptance;
 using ActorUdp.Workbench.Lab.Messages;
+using ActorUdp.Workbench.Lab.TcpModel;
 using ActorUdp.Workbench.Lab.Topology;
 using ActorUdp.Workbench.Replicas;
 
@@ -61,7 +62,7 @@ internal static class LabCommand
         {
             loss, rtt, jitter, rate, queue, matrix, versus, hosts, replicas, cut, congestion, markdown,
             MessageContent.Compression(), MessageContent.Option(MessageContent.Random),
-            new AkkaVerb().Command, AcceptanceVerb.Create(),
+            new AkkaVerb().Command, AcceptanceVerb.Create(), TcpModelVerb.Create(),
         };
         verb.Validators.Add(result =>
         {

@@ -3,8 +3,8 @@ using ActorUdp.Simulation.Scoring;
 
 namespace ActorUdp.Workbench.Simulate;
 
-/// <summary>Prints the worst and the median figures of a congestion controller, beside their targets.</summary>
-internal sealed record ScoreboardRun(CongestionControl Control, int FirstSeed, int Seeds, int Jobs)
+/// <summary>Prints the figures of a congestion controller, or of TCP if there is none, beside their targets.</summary>
+internal sealed record ScoreboardRun(CongestionControl? Control, int FirstSeed, int Seeds, int Jobs)
 {
     public const int DefaultSeeds = 24;
 
@@ -13,10 +13,11 @@ internal sealed record ScoreboardRun(CongestionControl Control, int FirstSeed, i
     {
         List<Score> scores = [];
         if (!json)
-            Output.Line($"{"scenario",-17}{"figure",-20}{"median",9}{"worst",9}{"its seed",11}  target");
+            Output.Line($"{"scenario",-18}{"figure",-20}{"median",9}{"mean",9}{"worst",9}{"its seed",11}{"TCP",9}  target");
+        var options = new ParallelOptions { MaxDegreeOfParallelism = Jobs, CancellationToken = interrupted };
         foreach (var scenario in names.Length == 0 ? Scoreboard.Scenarios : names.Select(Scoreboard.Named))
         {
-            foreach (var score in scenario.Run(Control, FirstSeed, Seeds, Jobs, interrupted))
+            foreach (var score in scenario.Run(Control, FirstSeed, Seeds, options, Output.Note))
             {
                 scores.Add(score);
                 if (!json)
@@ -32,6 +33,7 @@ internal sealed record ScoreboardRun(CongestionControl Control, int FirstSeed, i
     }
 
     private static string Describe(Score score) =>
-        $"{score.Scenario,-17}{score.Figure,-20}{score.Median,9:f2}{score.Worst,9:f2}{score.WorstSeed,11}  {score.Target}"
+        $"{score.Scenario,-18}{score.Figure,-20}{score.Median,9:f2}{score.Mean,9:f2}{score.Worst,9:f2}{score.WorstSeed,11}"
+        + $"{score.Tcp,9:f2}  {score.Target}"
         + (score.Holds ? "" : ": MISSED");
 }

@@ -36,11 +36,11 @@ internal static class SimulateCommand
             Arity = ArgumentArity.ZeroOrMore,
             AllowMultipleArgumentsPerToken = true,
         }.AcceptOnlyFromAmong([.. Scoreboard.Scenarios.Select(scenario => scenario.Name)]);
-        var congestion = new Option<CongestionControl?>("--congestion")
+        var congestion = new Option<string?>("--congestion")
         {
-            Description = "The congestion control for --scoreboard. Default: bounded.",
+            Description = "The congestion control for --scoreboard; tcp puts TCP in place of the senders. Default: bounded.",
             HelpName = "NAME",
-        }.AcceptOnlyFromAmong("bounded", "bbr", "cubic", "fixed");
+        }.AcceptOnlyFromAmong("bounded", "cubic", "fixed", "tcp");
         var json = Verb.Json();
         var command = new Command(
             "simulate", "Simulates nodes in virtual time, with random faults. The seed determines everything in a run. "
@@ -67,7 +67,7 @@ internal static class SimulateCommand
             if (parsed.GetResult(scoreboard) is not null)
             {
                 var run = new ScoreboardRun(
-                    parsed.GetValue(congestion) ?? CongestionControl.Bounded,
+                    ControlOf(parsed.GetValue(congestion) ?? "bounded"),
                     alone ?? parsed.GetValue(first) ?? 0,
                     alone is null ? parsed.GetValue(seeds) ?? ScoreboardRun.DefaultSeeds : 1,
                     parsed.GetValue(jobs) ?? Environment.ProcessorCount);
@@ -91,6 +91,9 @@ internal static class SimulateCommand
         });
         return command;
     }
+
+    private static CongestionControl? ControlOf(string name) =>
+        name == "tcp" ? null : Enum.Parse<CongestionControl>(name, ignoreCase: true);
 
     private static void CheckMutation(CommandResult result, string name, bool isReplay)
     {

@@ -29,21 +29,23 @@ internal sealed record Figure(string Name, bool IsCost = false)
 
     public static Figure Recovery { get; } = new("recovery, s", IsCost: true);
 
-    public Target Worst(double limit) => IsCost ? new(this, false, null, limit) : new(this, false, limit, null);
+    public static Figure Harm { get; } = new("harm, %", IsCost: true);
 
-    public Target Median(double? least = null, double? most = null) => new(this, true, least, most);
-}
+    public static Figure Starved { get; } = new("starved, %", IsCost: true);
 
-/// <summary>Limits for the worst or the median value of a figure.</summary>
-internal sealed record Target(Figure Figure, bool IsMedian, double? Least, double? Most)
-{
-    public bool Holds(double worst, double median)
-    {
-        var value = IsMedian ? median : worst;
-        return value >= (Least ?? double.MinValue) && value <= (Most ?? double.MaxValue);
-    }
+    public static Figure Uneven { get; } = new("uneven, %", IsCost: true);
 
-    public override string ToString() =>
-        (IsMedian ? "median " : "")
-        + (Most is null ? $"at least {Least}" : Least is null ? $"at most {Most}" : $"{Least} to {Most}");
+    public static Figure Failed { get; } = new("failed, %", IsCost: true);
+
+    public Target Worst(double limit) => Limit(Statistic.Worst, limit);
+
+    public Target Median(double? least = null, double? most = null) => new(this, Statistic.Median, least, most);
+
+    public Target Mean(double most) => new(this, Statistic.Mean, null, most);
+
+    /// <summary>No worse than with TCP in place of the senders. Medians of a few seeds vary by a twentieth.</summary>
+    public Target AsTcp() => Limit(Statistic.MedianOverTcp, IsCost ? 1.05 : 0.95);
+
+    private Target Limit(Statistic statistic, double limit) =>
+        IsCost ? new(this, statistic, null, limit) : new(this, statistic, limit, null);
 }

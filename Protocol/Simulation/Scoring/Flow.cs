@@ -12,5 +12,15 @@ internal abstract class Flow
     /// <summary>The bytes that have arrived, scaled so that a full link gives its rate.</summary>
     public double Delivered { get; set; }
 
+    /// <summary>Whether its data takes the way back.</summary>
+    public bool IsReversed { get; init; }
+
+    public void ResetCounters()
+    {
+        Offered = 0;
+        Dropped = 0;
+        Delivered = 0;
+    }
+
     public abstract void OnPacket(Packet packet);
 }

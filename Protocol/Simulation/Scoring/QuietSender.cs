@@ -13,7 +13,7 @@ internal sealed class QuietSender
 
     private readonly Trial _trial;
     private readonly SharedPath _path;
-    private readonly ConnectionFlow _flow;
+    private readonly Sender _flow;
 
     private QuietSender(Trial trial, double leastRate, double mostRate)
     {
@@ -25,7 +25,7 @@ internal sealed class QuietSender
 
     /// <summary>Light traffic, a change, and a burst. The limit for its time is twice that of <c>cubic</c>, plus 50 ms.</summary>
     public static void Wakes(Trial trial) =>
-        trial.Figures.Add((Figure.OfLimit, TimeOfBurst(trial) / ((2 * TimeOfBurst(trial.Twin(CongestionControl.Cubic))) + 0.05)));
+        trial.Figures.Add((Figure.OfLimit, TimeOfBurst(trial) / ((2 * TimeOfBurst(trial.WithTcp())) + 0.05)));
 
     /// <summary>
     /// Any history, and then a transfer on a clean path. The figure is the time until it has 80 % of the link's rate, which no new

@@ -7,13 +7,22 @@ namespace ActorUdp.Simulation.Scoring;
 /// One run of a scenario. Any 12 seeds in a row cover three round trips (about 0.1, 2 and 20 ms), quiet and busy hosts, and few
 /// or many flows. The path and the pauses depend on the seed alone, so all controllers meet the same ones.
 /// </summary>
-internal sealed class Trial(CongestionControl control, int seed)
+/// <param name="control">The congestion control of the senders; null: they use TCP.</param>
+/// <param name="seed">Chooses the path.</param>
+internal sealed class Trial(CongestionControl? control, int seed)
 {
     private const int SmallSocket = 208 << 10;
 
     private readonly Random _draw = new((int)(seed * 2_654_435_761L % 1_000_003 * seed % int.MaxValue));
-    private readonly List<ConnectionFlow> _own = [];
+    private readonly List<Sender> _own = [];
     private double _starved;
+
+    public int Seed => seed;
+
+    public bool IsTcp => control is null;
+
+    /// <summary>What a reader should know about this seed.</summary>
+    public string? Remark { get; set; }
 
     public SharedPath Path { get; } = new(seed);
 
@@ -27,8 +36,8 @@ internal sealed class Trial(CongestionControl control, int seed)
 
     public bool OneIn(int cases) => _draw.Next(cases) == 0;
 
-    /// <summary>A new run with the same draws.</summary>
-    public Trial Twin(CongestionControl other) => new(other, seed);
+    /// <summary>A new run with the same draws, and with TCP in place of the senders.</summary>
+    public Trial WithTcp() => new(null, seed);
 
     public Trial With(Action<SharedPath> change)
     {
@@ -146,7 +155,7 @@ internal sealed class Trial(CongestionControl control, int seed)
         for (var i = 0; i < senders; i++)
             AddOwn();
         _own.ForEach(flow => flow.Wanted = 0);
-        var ideal = 1e9 * senders * messages * ConnectionFlow.Large / ConnectionFlow.Payload / Path.Rate + Path.Rtt / 2;
+        var ideal = 1e9 * senders * messages * Sender.Large / ConnectionFlow.Payload / Path.Rate + Path.Rtt / 2;
         var times = new long[6];
         for (var i = 0; i < times.Length; i++)
             times[i] = TimeOfBurst(messages, pause);
@@ -166,7 +175,7 @@ internal sealed class Trial(CongestionControl control, int seed)
         }
         const int Times = 20;
         TimeOfBursts(Times);
-        Path.Flows.ForEach(flow => (flow.Offered, flow.Dropped) = (0, 0));
+        Path.Flows.ForEach(flow => flow.ResetCounters());
         Figures.Add((Figure.Wait, TimeOfBursts(Times) / 1e6));
         Figures.Add((Figure.Dropped, Dropped()));
 
@@ -197,11 +206,15 @@ internal sealed class Trial(CongestionControl control, int seed)
         Report(Measure(3, 3));
     }
 
-    public ConnectionFlow AddOwn()
+    /// <summary>Adds a sender. The first one also sends requests.</summary>
+    public Sender AddOwn()
     {
-        _own.Add(new ConnectionFlow(Path, control, NewHost(), asks: _own.Count == 0));
-        Path.Flows.Add(_own[^1]);
-        return _own[^1];
+        Sender sender = control is { } own ? new ConnectionFlow(Path, own, NewHost()) : new KernelFlow(Path, NewHost(), Path.Receiver);
+        Path.Flows.Add(sender);
+        _own.Add(sender);
+        if (_own.Count == 1)
+            sender.Ask();
+        return sender;
     }
 
     private long TimeOfBurst(int messages, double pause)
@@ -228,7 +241,7 @@ internal sealed class Trial(CongestionControl control, int seed)
     private Period Measure(double warmUp, double seconds)
     {
         Path.Run(warmUp);
-        Path.Flows.ForEach(flow => (flow.Delivered, flow.Offered, flow.Dropped) = (0, 0, 0));
+        Path.Flows.ForEach(flow => flow.ResetCounters());
         _own[0].Latencies.Clear();
         Path.Run(seconds);
         var waits = _own[0].Latencies.Concat(_own[0].Asked.Select(at => Path.Now - at)).Order().ToList();

@@ -17,6 +17,9 @@ internal sealed class VirtualClock
     /// <summary>The current time.</summary>
     public MonotonicNanos Now => new(NowNanos);
 
+    /// <summary>When the next action is due, or <see cref="long.MaxValue"/>.</summary>
+    public long NextDue => _due.TryPeek(out _, out var next) ? next.Time : long.MaxValue;
+
     /// <summary>Number of actions that have run.</summary>
     public long Events { get; private set; }
 

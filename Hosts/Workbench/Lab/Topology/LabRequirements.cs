@@ -9,7 +9,7 @@ internal static class LabRequirements
     private const int SysAdmin = 21;
     private const string TunDevice = "/dev/net/tun";
 
-    private static readonly string[] _tools = ["ip", "tc", "nft", "sh"];
+    private static readonly string[] _tools = ["ip", "tc", "nft", "sh", "unshare"];
 
     /// <summary>Returns what is missing on this machine.</summary>
     public static IReadOnlyList<string> Missing()

@@ -8,7 +8,7 @@ internal sealed class Packet
 
     public Packet() => Arrive = () => Flow.OnPacket(this);
 
-    public byte[] Bytes { get; } = new byte[Largest];
+    public byte[] Bytes { get; } = new byte[FullSize];
 
     public Action Arrive { get; }
 
@@ -16,11 +16,20 @@ internal sealed class Packet
 
     public int Length { get; set; }
 
+    /// <summary>What a segment of TCP contains.</summary>
+    public Transmission Transmission { get; set; }
+
+    /// <summary>The number of arrivals that an acknowledgement of TCP reports.</summary>
     public long Number { get; set; }
+
+    /// <summary>The end of the window that it reports.</summary>
+    public long Limit { get; set; }
 
     public long SentAt { get; set; }
 
     public bool IsAnswer { get; set; }
+
+    public bool GoesBack => IsAnswer != Flow.IsReversed;
 
     /// <summary>Whether a queue has marked it with ECN.</summary>
     public bool IsMarked { get; set; }
