@@ -112,7 +112,7 @@ internal static class ReasonText
     public static string OfThrottle(string peer, Throttle throttle, PathRates? rates)
     {
         var cause = rates is { KeepsTcp: false, Tcp: > 0 }
-            ? "The link is full: TCP wasn't clearly faster."
+            ? "The link is full, or loses packets: TCP wasn't clearly faster."
             : "The link is full, or limits UDP: TCP isn't available for a comparison.";
         return FormattableString.Invariant(
             $"Messages to {peer} have waited for seconds, while the network has lost {100 * throttle.Loss:0} % of the UDP ")

@@ -22,7 +22,7 @@ internal static class FuzzTargets
         TrainTargets.Offer,
         OutboundSession.Target("dialing", isEstablished: false, CongestionControl.Cubic),
         OutboundSession.Target("outbound", isEstablished: true, CongestionControl.Cubic),
-        OutboundSession.Target("outbound-bbr", isEstablished: true, CongestionControl.Bounded),
+        OutboundSession.Target("outbound-bounded", isEstablished: true, CongestionControl.Bounded),
         InboundSession.Target,
         HolesTarget.Target,
         StreamFrameTarget.Target,

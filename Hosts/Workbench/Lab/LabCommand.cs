@@ -52,7 +52,7 @@ internal static class LabCommand
             "SECONDS", 0, MaximumCutSeconds);
         var congestion = Parsed(
             "--congestion", "The congestion control of ActorUdp. Default: as configured.", "NAME", name => name,
-            "bounded, cubic");
+            "bounded, cubic, fixed");
         var markdown = MarkdownOption();
         var verb = new BenchVerb(
             "lab", "Compares ActorUdp with kernel TCP over an emulated path. Needs Linux and root. "

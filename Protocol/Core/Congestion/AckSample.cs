@@ -8,8 +8,8 @@ internal readonly ref struct AckSample
     /// <summary>Newly acknowledged bytes.</summary>
     public required long Bytes { get; init; }
 
-    /// <summary>The part of <see cref="Bytes"/> sent after the last congestion event. Only this may grow the window.</summary>
-    public required long GrowthBytes { get; init; }
+    /// <summary>Whether only packets without data were newly acknowledged, such as PINGs.</summary>
+    public bool IsBare { get; init; }
 
     /// <summary>The bytes that are still in flight.</summary>
     public long BytesInFlight { get; init; }
@@ -29,8 +29,8 @@ internal readonly ref struct AckSample
     /// <summary>When the packet <see cref="LargestNumber"/> was sent.</summary>
     public required long SentAt { get; init; }
 
-    /// <summary>The number of newly acknowledged packets with <see cref="SentPacket.IsFollower"/>.</summary>
-    public required int Followers { get; init; }
+    /// <summary>When the oldest of the newly acknowledged packets was sent.</summary>
+    public required long EarliestSentAt { get; init; }
 
     /// <summary>Whether this acknowledgement added a sample to <see cref="Rtt"/>. Otherwise its latest sample is old.</summary>
     public required bool HasRtt { get; init; }

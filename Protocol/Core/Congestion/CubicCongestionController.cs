@@ -1,263 +1,261 @@
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// CUBIC (RFC 9438) with HyStart++ (RFC 9406), fast convergence (section 4.7), and undo of spurious congestion events
-/// (section 4.9).
+/// Does what Linux's CUBIC does: <see cref="CubicWindow"/>, <see cref="HyStart"/> and <see cref="RetransmissionTimeout"/>. Two
+/// rules of its own only lower that window: <see cref="PeerSocketLimit"/> and <see cref="QueueBound"/>. Bytes and nanoseconds.
 /// </summary>
-/// <param name="datagramSize">The segment size of the formulas in bytes.</param>
-/// <param name="maximum">The largest window in bytes.</param>
-internal sealed class CubicCongestionController(int datagramSize, long maximum) : ICongestionController
+internal sealed class CubicCongestionController : ICongestionController
 {
-    private const int ConservativeGrowthDivisor = 4;
+    /// <summary>
+    /// Above 1, so that the window limits the rate (RFC 9002 section 7.7). After a pause of a process, a whole window leaves at
+    /// this pace, and the part above 1 must fit into the path's queue.
+    /// </summary>
+    private const double PacingGain = 1.1;
+
+    /// <summary>Linux's tcp_pacing_ss_ratio.</summary>
+    private const double SlowStartPacingGain = 2;
+
+    /// <summary>CSS_GROWTH_DIVISOR of RFC 9406.</summary>
+    private const int ConservativeDivisor = 4;
+
+    /// <summary>The most bytes in flight on a short path. Urgent messages wait behind them in a busy receiver's socket.</summary>
+    private const long ShortPathWindow = 1 << 20;
+
+    /// <summary>
+    /// Linux waits 2 ms, rounded up to a tick of its clock, before it repeats a segment that fewer than three have passed
+    /// (TCP_TIMEOUT_MIN_US). An earlier repair would often be dropped again, and end in a timeout that TCP doesn't have.
+    /// </summary>
+    private const long ReorderingTimer = 4 * MonotonicNanos.PerMillisecond;
+
+    /// <summary>A path counts as lossy for so long after a congestion event. CUBIC usually has the next one sooner.</summary>
+    private const long LossMemory = 10 * MonotonicNanos.PerSecond;
 
     private readonly HyStart _hyStart = new();
-    private int _segment = datagramSize;
-    private State _state = new()
+    private readonly RetransmissionTimeout _timeout = new();
+    private readonly PeerSocketLimit _socket;
+    private readonly PathDelay _path;
+    private readonly QueueBound? _queue;
+    private readonly long _maximum;
+    private CubicWindow _cubic = new();
+    private CubicWindow? _undo;
+    private CubicWindow? _beforeDoubt;
+    private int _size;
+    private long _now;
+    private long _dataLostAt = long.MinValue;
+    private long _congestedAt = long.MinValue / 2;
+
+    // What was sent until then no longer reduces the window.
+    private long _reducedAt = long.MinValue;
+
+    // A recovery ends when a packet arrives that was sent later.
+    private long _recoversAfter;
+
+    /// <param name="settings">Limit the window, and say whether the queue has a bound.</param>
+    /// <param name="datagramSize">The size of a full datagram.</param>
+    /// <param name="isSameMachine">Whether the peer is on this machine.</param>
+    public CubicCongestionController(ProtocolSettings settings, int datagramSize, bool isSameMachine)
     {
-        Window = CongestionWindow.InitialDatagrams,
-        Threshold = double.PositiveInfinity,
-        EpochStart = -1,
-    };
-    private State? _undo;
+        _size = datagramSize;
+        _maximum = settings.MaximumCongestionWindow;
+        _socket = new(settings.GrantedReceiveBuffer);
+        _path = new(isSameMachine);
+        _queue = settings.CongestionControl == CongestionControl.Bounded ? new(_path) : null;
+    }
 
-    public long Window => Math.Min((long)(_state.Window * _segment), maximum);
+    public long Window => (long)Math.Min(PathWindow, Math.Max(_socket.Limit, CongestionWindow.LeastDatagrams * _size));
 
-    public bool IsInSlowStart => _state.Window < _state.Threshold;
+    public long UsableWindow => (long)Math.Min(Window, _queue?.DipLimit ?? double.PositiveInfinity);
 
-    public double PacingRate(RttEstimator rtt) =>
-        IsInSlowStart ? CongestionWindow.SlowStartPacingRate(Window, rtt) : CongestionWindow.PacingRate(Window, rtt);
+    public bool IsTransfer => _timeout.IsTransfer;
+
+    public bool IsRecovering => _cubic.IsRecovering;
+
+    public bool MayOverload => IsTransfer && !_timeout.HasExpired;
+
+    public long ResumesAt => _timeout.ResumesAt;
+
+    public bool IsLossy => !_path.IsLocal && _now - _congestedAt < LossMemory;
+
+    public long LossMargin => IsTransfer && !_cubic.IsRecovering ? ReorderingTimer : 0;
+
+    public bool IsInSlowStart => _cubic.IsInSlowStart;
+
+    // A flow that doesn't fill its window may send as much as a new connection, once its losses are repaired.
+    private double Least => IsTransfer || _cubic.IsRecovering ? 1 : CongestionWindow.InitialDatagrams;
+
+    private double Allowance => Math.Max(_cubic.Size, Least) * _size;
+
+    private double Bound => Math.Max(_queue?.Limit ?? double.PositiveInfinity, CongestionWindow.LeastDatagrams * _size);
+
+    private long Largest => _path.IsShort ? Math.Min(_maximum, ShortPathWindow) : _maximum;
+
+    private double PathWindow => Math.Min(Math.Min(Allowance, Bound), Largest);
+
+    public double PacingRate(RttEstimator rtt)
+    {
+        var doubles = _cubic.IsInSlowStart && (_queue?.IsOpen ?? true);
+
+        // Linux paces by the smoothed RTT. Until a queue overflows, the lowest one makes up for the pauses of busy hosts.
+        var period = IsLossy || _path.Standing == 0 ? Math.Max(rtt.Smoothed, 1) : _path.Standing;
+        return (doubles ? SlowStartPacingGain : PacingGain) * PathWindow / period;
+    }
 
     public void OnDatagramSize(int size)
     {
-        var scale = (double)_segment / size;
-        _segment = size;
-        _state.Scale(scale);
-        if (_undo is { } undo)
-        {
-            undo.Scale(scale);
-            _undo = undo;
-        }
+        var factor = (double)_size / size;
+        _size = size;
+        _cubic.Scale(factor);
+        _undo = Scaled(_undo, factor);
+        _beforeDoubt = Scaled(_beforeDoubt, factor);
     }
+
+    public void OnWaiting(bool isWaiting, long now) => _timeout.OnWaiting(isWaiting, now);
+
+    public bool OnProbeTimeout(long now) => _timeout.OnProbeTimeout(_cubic.IsRecovering, now);
+
+    public void OnBudget(Budget budget, long now) => _socket.OnBudget(budget, now);
 
     public void OnAcknowledged(in AckSample sample)
     {
-        if (sample.GrowthBytes == 0)
-            return;
-        if (!sample.IsWindowLimited)
-        {
-            // The cubic function must not advance while the application doesn't use the window (section 5.8).
-            if (_state.EpochStart >= 0)
-                _state.EpochStart = Math.Max(_state.EpochStart, sample.Now - (long)(_state.K * MonotonicNanos.PerSecond));
-            return;
-        }
-        var segments = (double)sample.GrowthBytes / _segment;
-        if (IsInSlowStart)
-            GrowInSlowStart(segments, sample);
-        else
-            GrowInCongestionAvoidance(segments, sample);
-        _state.Window = Math.Min(_state.Window, (double)maximum / _segment);
+        var lastHeardAt = _path.HeardAt;
+        _now = sample.Now;
+        _socket.OnAcknowledged(sample, _path, IsLossy);
+        BoundQueue(sample, endsRound: _path.OnAcknowledged(sample));
+        var isExcused = _socket.ExplainsLossSince(lastHeardAt, _path);
+        if (_timeout.OnAcknowledged(sample, hasLost: _dataLostAt == sample.Now, isExcused))
+            OnPersistentCongestion();
+        else if (sample.SentAt <= _recoversAfter && _cubic.IsRecovering)
+            _cubic.OnAcknowledgedInRecovery((double)sample.Bytes / _size, (double)sample.BytesInFlight / _size);
+        else if (_cubic.IsRecovering)
+            _cubic.EndRecovery();
+        else if (sample.SentAt >= ResumesAt && IsUsed(sample))
+            Grow(sample, elapsed: sample.Now - Math.Max(lastHeardAt, sample.EarliestSentAt));
     }
 
-    public void OnCongestion(long now, long minimumRtt)
+    public void OnCongestion(long now) => _undo = Tested();
+
+    public void OnLost(in SentPacket packet, long now)
     {
-        _undo = _state;
-        var window = _state.Window;
-        // Fast convergence: a flow that has not reached its last maximum releases bandwidth to new flows.
-        _state.LastMaximum = window < _state.LastMaximum ? window * (1 + CubicFunction.Beta) / 2 : window;
-        var minimum = Math.Min(CongestionWindow.MinimumFor(minimumRtt), window);
-        _state.Window = _state.Threshold = Math.Max(window * CubicFunction.Beta, minimum);
-        _hyStart.Reset();
-        StartEpoch(now);
+        if (_socket.IsLostInPause(packet))
+            return;
+        if (!packet.IsBare)
+            _dataLostAt = now;
+
+        // TCP's recovery lasts until the lost data has arrived, so the loss of a repair is no new event. Nor is that of a probe.
+        var isProbe = _timeout.IsStalled && _cubic.IsRecovering;
+        var continuesRecovery = packet.IsRepair || isProbe;
+        if (packet.SentAt > _reducedAt && !continuesRecovery)
+            Reduce(packet, now);
+        else if (packet.IsRepair && !_cubic.IsInSlowStart)
+            ContinueRecovery(now);
+        _cubic.OnLost((double)packet.Size / _size);
     }
 
     public void OnPersistentCongestion()
     {
-        _undo = null;
-        _state.Threshold = Math.Max(_state.Window * CubicFunction.Beta, CongestionWindow.InitialDatagrams);
-        _state.LastMaximum = _state.Window;
-        _state.Window = CongestionWindow.MinimumDatagrams;
-        _state.EpochStart = -1;
+        _reducedAt = Math.Max(_reducedAt, ResumesAt - 1);
+        _cubic.Collapse();
         _hyStart.Reset();
     }
 
     public void OnSpuriousCongestion()
     {
-        if (_undo is { } undo && _state.Window < undo.Window)
-            _state = undo;
+        if (_undo is { } undo && undo.Size > _cubic.Size)
+            _cubic = undo;
         _undo = null;
+        _reducedAt = long.MinValue;
+        _timeout.Cancel();
     }
 
-    private void GrowInSlowStart(double segments, in AckSample sample)
+    public void Restart(long now)
     {
-        _state.Window += _hyStart.IsConservative ? segments / ConservativeGrowthDivisor : segments;
+        _cubic = new();
+        _undo = null;
+        _beforeDoubt = null;
+        _hyStart.Reset();
+        _timeout.Cancel();
+
+        // What was sent before may still be declared lost.
+        _reducedAt = now;
+    }
+
+    public void OnSizeInDoubt() => _beforeDoubt = Tested();
+
+    public void OnBlackHole()
+    {
+        _undo = _beforeDoubt;
+        OnSpuriousCongestion();
+    }
+
+    private static CubicWindow? Scaled(CubicWindow? saved, double factor)
+    {
+        if (saved is not { } window)
+            return null;
+        window.Scale(factor);
+        return window;
+    }
+
+    // CUBIC goes on while the queue's bound limits the flight. When that bound ends, only the part below it counts.
+    private CubicWindow Tested()
+    {
+        var window = _cubic;
+        window.LimitTo(Bound / _size);
+        return window;
+    }
+
+    // A window that is mostly unused must not grow (RFC 9002 section 7.8). Linux demands half of it, too.
+    private bool IsUsed(in AckSample sample) =>
+        sample.IsWindowLimited && 2 * (sample.BytesInFlight + sample.Bytes + _size) >= Math.Min(_cubic.Size * _size, Bound);
+
+    private void BoundQueue(in AckSample sample, bool endsRound)
+    {
+        var bound = Bound;
+        _queue?.OnAcknowledged(sample, endsRound, PathWindow);
+        if (endsRound && !_timeout.HasBacklog)
+            _queue?.OnQuietRound();
+        if (double.IsInfinity(Bound))
+            _cubic.LimitTo(bound / _size);
+    }
+
+    private void Grow(in AckSample sample, long elapsed)
+    {
+        const double Second = MonotonicNanos.PerSecond;
+        var datagrams = (double)sample.Bytes / _size;
+        if (_cubic.IsInSlowStart)
+            GrowInSlowStart(datagrams, sample);
+        else
+            _cubic.GrowInCongestionAvoidance(datagrams, elapsed / Second, _path.Base / Second);
+        _cubic.LimitTo((double)Largest / _size);
+    }
+
+    private void GrowInSlowStart(double datagrams, in AckSample sample)
+    {
+        _cubic.GrowInSlowStart(_hyStart.IsConservative ? datagrams / ConservativeDivisor : datagrams);
         if (sample.HasRtt)
             _hyStart.OnRttSample(sample.Rtt.Latest);
-        if (!_hyStart.OnAcknowledged(sample.LargestNumber, sample.NextNumber))
-            return;
-        _state.Threshold = _state.LastMaximum = _state.Window;
-        StartEpoch(sample.Now);
+        if (_hyStart.OnAcknowledged(sample.LargestNumber, sample.NextNumber))
+            _cubic.EndSlowStart();
     }
 
-    private void GrowInCongestionAvoidance(double segments, in AckSample sample)
+    private void ContinueRecovery(long now)
     {
-        if (_state.EpochStart < 0)
-        {
-            _state.LastMaximum = Math.Max(_state.LastMaximum, _state.Window);
-            StartEpoch(sample.Now);
-        }
-        var seconds = (double)(sample.Now - _state.EpochStart) / MonotonicNanos.PerSecond;
-        var rtt = (double)sample.Rtt.Smoothed / MonotonicNanos.PerSecond;
-        // Section 4.3: α is 1 once the estimate has reached the window before the congestion event.
-        var alpha = _state.RenoEstimate >= _state.LastMaximum ? 1.0 : CubicFunction.Alpha;
-        _state.RenoEstimate += alpha * segments / _state.Window;
-        if (CubicFunction.Window(seconds, _state.K, _state.LastMaximum) < _state.RenoEstimate)
-        {
-            _state.Window = Math.Max(_state.Window, _state.RenoEstimate);
-            return;
-        }
-        var target = CubicFunction.Target(seconds, rtt, _state.K, _state.LastMaximum, _state.Window);
-        _state.Window += (target - _state.Window) / _state.Window * segments;
+        _recoversAfter = now;
+        _cubic.ContinueRecovery();
     }
 
-    private void StartEpoch(long now)
+    private void Reduce(in SentPacket lost, long now)
     {
-        _state.EpochStart = now;
-        _state.RenoEstimate = _state.Window;
-        _state.K = CubicFunction.K(_state.LastMaximum, _state.Window);
-    }
+        if (!_socket.HasOverflowedSince(lost.SentAt))
+            _congestedAt = now;
+        _reducedAt = now;
+        _recoversAfter = now;
+        _cubic = Tested();
+        _cubic.Reduce();
 
-    /// <summary>The variables of RFC 9438 section 4.1.2, in segments and seconds.</summary>
-    private struct State
-    {
-        /// <summary>cwnd.</summary>
-        public double Window;
-
-        /// <summary>ssthresh.</summary>
-        public double Threshold;
-
-        /// <summary>W_max: the window before the last congestion event.</summary>
-        public double LastMaximum;
-
-        /// <summary>W_est: the window that Reno would have.</summary>
-        public double RenoEstimate;
-
-        public double K;
-
-        /// <summary>When congestion avoidance began, in nanoseconds; -1 before.</summary>
-        public long EpochStart;
-
-        public void Scale(double factor)
-        {
-            Window *= factor;
-            Threshold *= factor;
-            LastMaximum *= factor;
-            RenoEstimate *= factor;
-            K *= Math.Cbrt(factor);
-        }
-    }
-}
-
-/// <summary>The formulas of RFC 9438, in segments and seconds.</summary>
-internal static class CubicFunction
-{
-    /// <summary>How fast the window grows (section 5).</summary>
-    public const double C = 0.4;
-
-    /// <summary>The factor applied to the window at a congestion event (section 4.6).</summary>
-    public const double Beta = 0.7;
-
-    /// <summary>The increase of the Reno-friendly estimate per round trip (section 4.3): 3 × (1 − β) ÷ (1 + β).</summary>
-    public const double Alpha = 3 * (1 - Beta) / (1 + Beta);
-
-    /// <summary>K: the time until the window reaches W_max again (figure 2).</summary>
-    public static double K(double maximum, double epochWindow) => Math.Cbrt(Math.Max(0, maximum - epochWindow) / C);
-
-    /// <summary>W_cubic(t) (figure 1).</summary>
-    public static double Window(double seconds, double k, double maximum)
-    {
-        var t = seconds - k;
-        return C * t * t * t + maximum;
-    }
-
-    /// <summary>The target one round trip ahead: W_cubic(t + RTT), limited to 1 to 1.5 times the window (section 4.2).</summary>
-    public static double Target(double seconds, double rtt, double k, double maximum, double window) =>
-        Math.Clamp(Window(seconds + rtt, k, maximum), window, 1.5 * window);
-}
-
-/// <summary>
-/// HyStart++ (RFC 9406): ends slow start when the round-trip time rises. Conservative slow start (CSS) comes first; it returns
-/// to slow start if the rise was jitter. Nanoseconds.
-/// </summary>
-internal sealed class HyStart
-{
-    private const long MinimumRttThreshold = 4 * MonotonicNanos.PerMillisecond;
-    private const long MaximumRttThreshold = 16 * MonotonicNanos.PerMillisecond;
-    private const int RttDivisor = 8;
-    private const int SamplesPerRound = 8;
-    private const int ConservativeRounds = 5;
-
-    private long _windowEnd;
-    private long _lastRoundMinimum = long.MaxValue;
-    private long _currentRoundMinimum = long.MaxValue;
-    private long _conservativeBaseline = long.MaxValue;
-    private int _samples;
-    private int _conservativeRounds;
-
-    /// <summary>Whether the window should grow at the reduced rate of conservative slow start.</summary>
-    public bool IsConservative { get; private set; }
-
-    /// <summary>Takes the new RTT sample of an acknowledgement, if it has one, before <see cref="OnAcknowledged"/>.</summary>
-    public void OnRttSample(long rtt)
-    {
-        _currentRoundMinimum = Math.Min(_currentRoundMinimum, rtt);
-        if (++_samples < SamplesPerRound)
-            return;
-        if (IsConservative)
-            ResumeIfSpurious();
-        else
-            CheckDelayIncrease();
-    }
-
-    /// <summary>Ends the round when the first packet sent after its start is acknowledged.</summary>
-    /// <param name="largest">The largest newly acknowledged packet number.</param>
-    /// <param name="next">The next packet number to be sent.</param>
-    /// <returns>True if slow start is over.</returns>
-    public bool OnAcknowledged(long largest, long next)
-    {
-        if (largest < _windowEnd)
-            return false;
-        _windowEnd = next;
-        _lastRoundMinimum = _currentRoundMinimum;
-        _currentRoundMinimum = long.MaxValue;
-        _samples = 0;
-        return IsConservative && ++_conservativeRounds >= ConservativeRounds;
-    }
-
-    public void Reset()
-    {
-        _lastRoundMinimum = _currentRoundMinimum = _conservativeBaseline = long.MaxValue;
-        _samples = 0;
-        _conservativeRounds = 0;
-        IsConservative = false;
-    }
-
-    private void CheckDelayIncrease()
-    {
-        if (_lastRoundMinimum == long.MaxValue)
-            return;
-        var threshold = Math.Clamp(_lastRoundMinimum / RttDivisor, MinimumRttThreshold, MaximumRttThreshold);
-        if (_currentRoundMinimum < _lastRoundMinimum + threshold)
-            return;
-        _conservativeBaseline = _currentRoundMinimum;
-        IsConservative = true;
-        _conservativeRounds = 0;
-    }
-
-    private void ResumeIfSpurious()
-    {
-        if (_currentRoundMinimum >= _conservativeBaseline)
-            return;
-        IsConservative = false;
-        _conservativeBaseline = long.MaxValue;
+        // Single requests say nothing about a window that they don't need. A new connection could begin anew, too.
+        if (!_timeout.HasBacklog && _cubic.Threshold < CongestionWindow.InitialDatagrams)
+            _cubic = new();
+        _hyStart.Reset();
+        _queue?.OnCongestion();
     }
 }

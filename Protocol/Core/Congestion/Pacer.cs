@@ -16,10 +16,11 @@ internal sealed class Pacer(int datagramSize)
     private const int MinimumBurstDatagrams = 2;
 
     /// <summary>
-    /// A flow that lasting loss has slowed down sends single datagrams, because a policer would drop the rest of a burst. One of so
-    /// many has a follower, which shows if the loss is random (<see cref="LossAllowance"/>).
+    /// What a path that drops packets gets at once after a pause. Linux sends 1 ms of its rate as one batch, and lets two batches
+    /// of 64 KB wait in the host (TCP small queues).
     /// </summary>
-    private const int PairInterval = 8;
+    private const long LossyCatchUp = MonotonicNanos.PerMillisecond;
+    private const double LossyCatchUpBytes = 128_000;
 
     /// <summary>The longest lateness that counts. Timers of Windows fire every 15.6 ms.</summary>
     private const long MaximumLateness = 16 * MonotonicNanos.PerMillisecond;
@@ -32,8 +33,6 @@ internal sealed class Pacer(int datagramSize)
     private double _burst;
     private long _filledAt;
     private bool _isEmpty;
-    private bool _isSlow;
-    private long _sent;
 
     // How late the owner usually is after NextTime.
     private double _lateness;
@@ -44,6 +43,12 @@ internal sealed class Pacer(int datagramSize)
     /// <summary>Whether the last datagram has ended a burst.</summary>
     public bool IsEmpty => _isEmpty;
 
+    /// <summary>
+    /// Whether the path drops packets, and is so slow that Linux would make no batches for it. A queue in this host drops a batch
+    /// as a whole.
+    /// </summary>
+    public bool PrefersSingles { get; private set; }
+
     /// <summary>When the next burst may start, after <see cref="MaySend"/> returned false.</summary>
     public long NextTime => _isEmpty ? _filledAt + (long)((_burst - _tokens) / _rate) + 1 : _filledAt;
 
@@ -51,8 +56,7 @@ internal sealed class Pacer(int datagramSize)
     public bool MaySend(long now, ICongestionController congestion, RttEstimator rtt)
     {
         var lateness = _isEmpty ? now - NextTime : -1;
-        _isSlow = congestion.Slowness > 0;
-        Refill(now, congestion.PacingRate(rtt), rtt.Smoothed, congestion.CatchUp);
+        Refill(now, congestion.PacingRate(rtt), rtt.Smoothed, congestion.IsLossy);
 
         // Afterwards, because a single late wake-up may come from a pause, and not from coarse timers.
         if (lateness >= 0)
@@ -73,12 +77,10 @@ internal sealed class Pacer(int datagramSize)
     public void OnSent(int bytes)
     {
         _tokens -= bytes;
-        _sent++;
-        var mayOverdraw = !_isSlow || _sent % PairInterval == 0;
-        _isEmpty |= _tokens <= (mayOverdraw ? 0 : DatagramSize);
+        _isEmpty |= _tokens <= 0;
     }
 
-    private void Refill(long now, double rate, long rtt, long? catchUp)
+    private void Refill(long now, double rate, long rtt, bool isLossy)
     {
         _rate = Math.Max(rate, 1e-6);
         // At high rates, wake-ups are expensive and the hosts' own delays exceed the burst duration.
@@ -87,12 +89,14 @@ internal sealed class Pacer(int datagramSize)
         // How much a late wake-up can catch up. With coarse timers, each is late, by up to twice the average.
         var lateness = Math.Max(2 * Quantum * Math.Clamp(speed * speed, 1, 16), 2 * _lateness);
         var capacity = Math.Max(2 * _burst, _rate * lateness);
-        if (catchUp is { } longest)
+        PrefersSingles = isLossy && _rate * LossyCatchUp < CongestionWindow.LeastDatagrams * DatagramSize;
+        if (isLossy)
         {
-            var least = _isSlow ? 1 : MinimumBurstDatagrams;
-            _burst = Math.Max(least * (double)DatagramSize, _rate * Quantum / 4);
-            // A late wake-up must not cause a burst, unless the timers are so coarse that the rate would suffer.
-            capacity = _burst + Math.Max(_burst, Math.Max(longest, 2 * _lateness) * _rate);
+            _burst = Math.Max(MinimumBurstDatagrams * (double)DatagramSize, _rate * Quantum / 4);
+
+            // A late wake-up must not cause a long burst, unless the timers are so coarse that the rate would suffer.
+            var catchUp = Math.Max(Math.Min(_rate * LossyCatchUp, LossyCatchUpBytes), _rate * 2 * _lateness);
+            capacity = _burst + Math.Max(_burst, catchUp);
             _tokens = Math.Min(_tokens, capacity);
         }
         // Forget control data sent ahead of the pace more than one round trip ago; it has left the network.

@@ -28,7 +28,7 @@ internal sealed class StreamWindow(long maximum, int seed) : ICongestionControll
     /// <summary>On a short path, this keeps two busy hosts fed. More would only be more memory.</summary>
     private const long ShortPathWindow = 2 << 20;
 
-    private const long Smallest = CongestionWindow.MinimumDatagrams * 1_472;
+    private const long Smallest = CongestionWindow.LeastDatagrams * 1_472;
 
     /// <summary>A drain leaves the path unused for a round trip. That costs at most one part in so many.</summary>
     private const int RoundsBetweenDrains = 20;
@@ -59,6 +59,9 @@ internal sealed class StreamWindow(long maximum, int seed) : ICongestionControll
     /// <summary>The bytes that the peer has sent over TCP so far, if acknowledgements travel there, too.</summary>
     public long Received { get; set; }
 
+    public long UsableWindow => IsDraining ? 0 : _window;
+
+    /// <summary>Whether only control data may be sent while datagrams are in flight.</summary>
     public bool IsDraining { get; private set; }
 
     // TCP paces by itself.
@@ -87,7 +90,7 @@ internal sealed class StreamWindow(long maximum, int seed) : ICongestionControll
     }
 
     // TCP loses nothing, so the receiver had no room.
-    public void OnCongestion(long now, long minimumRtt) => _window = Math.Max(_window / 2, Smallest);
+    public void OnCongestion(long now) => _window = Math.Max(_window / 2, Smallest);
 
     private void UpdateFloor(in AckSample sample, long rtt)
     {

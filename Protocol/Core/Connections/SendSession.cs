@@ -172,6 +172,11 @@ internal sealed class SendSession
 
     private ICongestionController Congestion => _loss.Congestion;
 
+    // Linux sends at least two segments at once (tcp_min_tso_segs). Single ones would take its place in a full queue.
+    private bool MayBeginBurst => HasWindow(_burstWindow - _datagramSize);
+
+    private bool HasReserve => HasWindow(Congestion.Window + ControlReserveDatagrams * _datagramSize);
+
     // The window and the rate don't change within a burst, so the controller is only asked at its beginning.
     private bool MayContinueBurst
     {
@@ -383,14 +388,14 @@ internal sealed class SendSession
         var isSmall = IsSuspended || _loss.ProbesWanted == 1 || _ladder.Step >= PathStep.Smallest;
         target = target[..Math.Min(target.Length, isSmall ? PathMtuDiscovery.HandshakeSize : _datagramSize)];
         var writer = new DatagramWriter(target, parts, Terms.ConnectionId, (ulong)_loss.NextNumber, Terms.Protection);
-        var packet = new SentPacket { SentAt = now, State = SentPacketState.InFlight };
+        var packet = new SentPacket { SentAt = now, State = SentPacketState.InFlight, IsBare = mode == Mode.Bare };
         packet.Burst = hasBatches && !isSmall ? ChooseBurst(now) : BurstKind.Single;
         IsLastSingle = hasBatches ? packet.Burst is BurstKind.Single or BurstKind.DrawnSingle : IsSlowOverTcp;
         _blocked.Write(ref writer, now);
         if (_pathToken is { } token && writer.TryPathResponse(token))
             _pathToken = null;
         _loss.OnPatience(0);
-        var isTail = mode is Mode.Data or Mode.Control && FillFromLanes(ref writer, ref packet, mode);
+        var isTail = mode != Mode.Bare && FillFromLanes(ref writer, ref packet, mode);
         if (now >= _closeAt && writer.TryClose(_closeReason.GetValueOrDefault()))
         {
             packet.IsClose = true;
@@ -424,7 +429,8 @@ internal sealed class SendSession
 
         // Each datagram restarts the probe timeout, so a steady stream of lost batches causes no probe.
         var isLate = now - UnansweredSince > _loss.ProbeTimeout(0);
-        _burst = (now, isLate ? BurstKind.Single : Batches.Choose(now));
+        var kind = isLate ? BurstKind.Single : Batches.Choose(now);
+        _burst = (now, kind == BurstKind.Batch && _pacer.PrefersSingles ? BurstKind.Single : kind);
         return _burst.Kind;
     }
 
@@ -432,7 +438,10 @@ internal sealed class SendSession
     private bool FillFromLanes(ref DatagramWriter writer, ref SentPacket packet, Mode mode)
     {
         var isProbe = IsSuspended || _loss.ProbesWanted > 0;
-        if (_lanes.Fill(ref writer, ref packet, mode == Mode.Control))
+        var hasMessages = mode == Mode.Light
+            ? _lanes.FillLight(ref writer, ref packet)
+            : _lanes.Fill(ref writer, ref packet, mode == Mode.Control);
+        if (hasMessages)
             _heartbeat.OnMessage();
         // The last datagram of a flight must be acknowledged soon, because no other follows.
         if (!isProbe && writer.Remaining <= Datagram.FullTolerance)
@@ -462,6 +471,10 @@ internal sealed class SendSession
         if (!_mtu.ShouldProbe || _loss.IsOverTcp || target.Length < size)
             return 0;
         if (IsSuspended || _closeReason is not null || !_loss.HasRoom)
+            return 0;
+
+        // Congestion would take the probe, too. Linux also waits.
+        if (Congestion.IsRecovering)
             return 0;
         ExpectResponse(now);
         var writer = new DatagramWriter(target[..size], null, Terms.ConnectionId, (ulong)_loss.NextNumber, Terms.Protection);
@@ -536,33 +549,58 @@ internal sealed class SendSession
         if (_lanes.HasSendable)
         {
             if (isProbe)
-                return Mode.Data;
+                return ProbeMode();
             // An acknowledgement or a timer comes first. If control data is already waiting, more of it changes nothing.
             Admission = !_loss.HasRoom || _lanes.HasControl ? Admission.Nothing : Admission.Control;
             if (!_loss.HasRoom)
                 return Ping();
-            _burstWindow = Congestion.IsDraining ? 0 : Congestion.Window;
-            if (HasWindow(_burstWindow))
+            _burstWindow = Congestion.UsableWindow;
+            if (now < Congestion.ResumesAt)
+                return ModeInTimeout(now);
+            if (MayBeginBurst)
             {
                 if (_pacer.MaySend(now, Congestion, _rtt))
                     return Mode.Data;
                 _pacedUntil = _pacer.NextTime;
             }
-            _loss.OnWindowLimited();
-            if (_lanes.HasControl && HasWindow(Congestion.Window + ControlReserveDatagrams * _datagramSize))
+            _loss.OnWindowLimited(now);
+            if (_lanes.HasControl && HasReserve)
             {
                 _pacedUntil = Deadline.Never;
                 return Mode.Control;
             }
         }
-        else if (!HasWindow(Congestion.Window))
+        else
         {
-            Admission = Admission.Control;
+            Congestion.OnWaiting(false, now);
+            if (!HasWindow(Congestion.Window))
+                Admission = Admission.Control;
         }
 
+        return isProbe ? Mode.Bare : ModeWithoutData(now);
+    }
+
+    // A timeout only stops the lanes that have caused it. Requests on others go on, as on TCP connections of their own.
+    private Mode ModeInTimeout(long now)
+    {
+        Admission = Admission.Anything;
+        _pacedUntil = Congestion.ResumesAt;
+        _loss.OnWindowLimited(now);
+        return _lanes.HasLight && HasReserve ? Mode.Light : ModeWithoutData(now);
+    }
+
+    private Mode ModeWithoutData(long now)
+    {
         // While the window or pacing stops data, producers don't wake the owner. BLOCKED then travels with the next datagram.
         var isBlocked = Admission == Admission.Anything && _blocked.ShouldSend;
-        return isProbe || isBlocked || _pathToken is not null || now >= _closeAt ? Mode.Bare : Ping();
+        return isBlocked || _pathToken is not null || now >= _closeAt ? Mode.Bare : Ping();
+    }
+
+    private Mode ProbeMode()
+    {
+        if (_loss.ProbesHaveData)
+            return Mode.Data;
+        return _lanes.HasLight ? Mode.Light : Mode.Bare;
     }
 
     private Mode Ping() => _isPingRequested ? Mode.Bare : Mode.Nothing;
@@ -593,6 +631,9 @@ internal sealed class SendSession
 
         /// <summary>Data of the control lane only.</summary>
         Control,
+
+        /// <summary>Data of the control lane, and of lanes that have little.</summary>
+        Light,
 
         /// <summary>No data: PING, BLOCKED, PATH_RESPONSE or CLOSE.</summary>
         Bare,

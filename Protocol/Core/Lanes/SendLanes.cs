@@ -10,6 +10,9 @@ internal sealed class SendLanes : IRecoverySink
     // The transport's thread, which serves all peers, copies these messages and queues them again.
     private const long MaximumCopied = 256 << 10;
 
+    // What a new TCP connection may send at once (RFC 6928).
+    private const long LightBytes = 14_600;
+
     private readonly LaneSender[] _streams;
     private readonly LaneSender _control;
     private readonly LaneSender _bulk;
@@ -52,6 +55,20 @@ internal sealed class SendLanes : IRecoverySink
 
     /// <summary>Whether the control lane has data to send.</summary>
     public bool HasControl => _control.HasSendable;
+
+    /// <summary>Whether <see cref="FillLight"/> has data to send.</summary>
+    public bool HasLight
+    {
+        get
+        {
+            foreach (var lane in _busy)
+            {
+                if (IsLight(Ordinary(lane)))
+                    return true;
+            }
+            return HasControl;
+        }
+    }
 
     public bool HasSendable
     {
@@ -263,6 +280,21 @@ internal sealed class SendLanes : IRecoverySink
         return total > 0;
     }
 
+    /// <summary>
+    /// Fills a datagram from the control lane, and from the ordinary lanes that only have a few small messages.
+    /// </summary>
+    /// <returns>Whether anything was written.</returns>
+    public bool FillLight(ref DatagramWriter writer, ref SentPacket packet)
+    {
+        var total = WriteAll(_control, ref writer, ref packet);
+        foreach (var lane in _busy)
+        {
+            if (IsLight(Ordinary(lane)))
+                total += WriteAll(Ordinary(lane), ref writer, ref packet);
+        }
+        return total > 0;
+    }
+
     public void OnRangeAcknowledged(in SentRange range) => _streams[range.Lane].OnAcknowledged(range);
 
     public void OnRangeLost(in SentRange range)
@@ -273,6 +305,8 @@ internal sealed class SendLanes : IRecoverySink
     }
 
     public void OnCloseAcknowledged() => IsCloseAcknowledged = true;
+
+    private static bool IsLight(LaneSender stream) => stream.HasSendable && stream.Log.QueuedBytes <= LightBytes;
 
     private LaneSender Ordinary(int lane) => _streams[LaneIds.FirstOrdinary + lane];
 

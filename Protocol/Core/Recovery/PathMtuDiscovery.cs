@@ -166,8 +166,9 @@ internal sealed class PathMtuDiscovery
     /// <param name="size">Its size.</param>
     /// <param name="next">The next packet number to be sent.</param>
     /// <param name="now">The current time.</param>
+    /// <param name="mayBeOverload">Whether the sender may have caused the loss.</param>
     /// <returns>True if this indicates a black hole. <see cref="Size"/> is smaller then.</returns>
-    public bool OnLost(long number, int size, long next, long now)
+    public bool OnLost(long number, int size, long next, long now, bool mayBeOverload = false)
     {
         // The size is not the cause if a later datagram of at least that size was acknowledged.
         var isSizeConfirmed = size <= _largestAcknowledgedSize && number < _lastAcknowledged;
@@ -175,7 +176,9 @@ internal sealed class PathMtuDiscovery
             return false;
         _countLossesFrom = next;
         _smallestLostSize = Math.Min(_smallestLostSize, size);
-        if (++_losses < BlackHoleLosses && !_hasHint)
+        _losses++;
+        var isSure = _losses >= BlackHoleLosses && !mayBeOverload;
+        if (!isSure && !_hasHint)
             return false;
         Reject(_smallestLostSize, now);
         return true;

@@ -40,8 +40,11 @@ internal struct SentPacket
     /// <summary>Whether it is a path MTU probe. Congestion control ignores those.</summary>
     public bool IsPathProbe;
 
-    /// <summary>Whether it was sent together with the packet before it, and is at least as large.</summary>
-    public bool IsFollower;
+    /// <summary>Whether it has no data of any lane.</summary>
+    public bool IsBare;
+
+    /// <summary>Whether it was sent while lost data waited. Such data goes first.</summary>
+    public bool IsRepair;
 
     /// <summary>Whether it was sent together with the packet before it, and is at most as large. Both fit into one batch.</summary>
     public bool JoinsBurst;

@@ -2,7 +2,9 @@ using static ActorUdp.Simulation.Scoring.SharedPath;
 
 namespace ActorUdp.Simulation.Scoring;
 
-/// <summary>A timer that can be moved. The clock can't cancel an action, so the timer looks every 5 ms whether it is due.</summary>
+/// <summary>
+/// A timer that can be moved. The clock can't cancel an action, so the timer looks every 5 ms whether it is due.
+/// </summary>
 internal sealed class Alarm(SharedPath path, Action ring)
 {
     private Action? _look;

@@ -1,6 +1,8 @@
 namespace ActorUdp.Simulation.Scoring;
 
-/// <summary>Runs a drawn path twice: with the trial's senders, and with TCP in their place. The neighbours are TCP both times.</summary>
+/// <summary>
+/// Runs a drawn path twice: with the trial's senders, and with TCP in their place. The neighbours are TCP both times.
+/// </summary>
 internal static class InPlaceOfTcp
 {
     public static Target[] Targets { get; } = [Figure.Failed.Mean(most: 7.5), Figure.Share.Median(0.8, 1.25)];

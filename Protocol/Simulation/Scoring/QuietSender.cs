@@ -23,7 +23,7 @@ internal sealed class QuietSender
         (_flow.Wanted, _flow.AskInterval) = (0, Ms(trial.Draw(5, 500)));
     }
 
-    /// <summary>Light traffic, a change, and a burst. The limit for its time is twice that of <c>cubic</c>, plus 50 ms.</summary>
+    /// <summary>Light traffic, a change, and a burst. The limit for its time is twice that of TCP, plus 50 ms.</summary>
     public static void Wakes(Trial trial) =>
         trial.Figures.Add((Figure.OfLimit, TimeOfBurst(trial) / ((2 * TimeOfBurst(trial.WithTcp())) + 0.05)));
 

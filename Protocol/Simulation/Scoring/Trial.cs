@@ -209,7 +209,9 @@ internal sealed class Trial(CongestionControl? control, int seed)
     /// <summary>Adds a sender. The first one also sends requests.</summary>
     public Sender AddOwn()
     {
-        Sender sender = control is { } own ? new ConnectionFlow(Path, own, NewHost()) : new KernelFlow(Path, NewHost(), Path.Receiver);
+        Sender sender = control is { } own
+            ? new ConnectionFlow(Path, own, NewHost())
+            : new KernelFlow(Path, NewHost(), Path.Receiver);
         Path.Flows.Add(sender);
         _own.Add(sender);
         if (_own.Count == 1)

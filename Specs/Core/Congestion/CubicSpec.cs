@@ -8,11 +8,20 @@ public class CubicSpec
     private const long Rtt = 100 * MonotonicNanos.PerMillisecond;
 
     private readonly RttEstimator _rtt = new(Rtt);
-    private readonly CubicCongestionController _cubic = new(Segment, 1 << 30);
+    private readonly CubicCongestionController _cubic = Create(1 << 30);
     private long _now = MonotonicNanos.PerSecond;
     private long _number;
 
-    public CubicSpec() => _rtt.OnSample(Rtt, 0);
+    public CubicSpec()
+    {
+        _rtt.OnSample(Rtt, 0);
+
+        // Data has waited for a second, so this is a transfer.
+        _cubic.OnWaiting(true, 0);
+        _cubic.OnWaiting(true, _now);
+    }
+
+    private long Timeout => Rtt + Math.Max(200 * MonotonicNanos.PerMillisecond, 4 * _rtt.Variation);
 
     [Theory]
     // K = cbrt((W_max − cwnd_epoch) ÷ C), RFC 9438 figure 2.
@@ -66,7 +75,7 @@ public class CubicSpec
     {
         GrowTo(100);
         var before = _cubic.Window;
-        _cubic.OnCongestion(_now, Rtt);
+        Congest();
         Assert.Equal(0.7, (double)_cubic.Window / before, 2);
         Assert.False(_cubic.IsInSlowStart);
         var start = _now;
@@ -81,9 +90,9 @@ public class CubicSpec
     public void Fast_convergence_lowers_the_maximum_if_it_was_not_reached_again()
     {
         GrowTo(100);
-        _cubic.OnCongestion(_now, Rtt);
+        Congest();
         var second = _cubic.Window;
-        _cubic.OnCongestion(_now, Rtt);
+        Congest();
         Assert.Equal(0.7, (double)_cubic.Window / second, 2);
         // The plateau is at 0.85 times the window at the second congestion event.
         for (var i = 0; i < 20; i++)
@@ -92,15 +101,131 @@ public class CubicSpec
     }
 
     [Fact]
-    public void The_minimum_window_is_four_segments_or_ten_on_a_short_path()
+    public void Losses_leave_a_transfer_two_segments_and_other_flows_the_initial_window()
     {
         for (var i = 0; i < 20; i++)
-            _cubic.OnCongestion(_now, Rtt);
-        Assert.Equal(4 * Segment, _cubic.Window);
-        var shortPath = new CubicCongestionController(Segment, 1 << 30);
-        for (var i = 0; i < 20; i++)
-            shortPath.OnCongestion(_now, MonotonicNanos.PerMillisecond);
-        Assert.Equal(10 * Segment, shortPath.Window);
+            Congest();
+        Assert.Equal(2 * Segment, _cubic.Window);
+        _cubic.OnWaiting(false, _now);
+        _cubic.OnWaiting(false, _now + MonotonicNanos.PerSecond);
+        Assert.Equal(10 * Segment, _cubic.Window);
+    }
+
+    [Fact]
+    public void During_a_recovery_only_what_has_arrived_is_replaced()
+    {
+        GrowTo(100);
+        Lose(90);
+        Assert.Equal(10 * Segment, _cubic.Window);
+        Round();
+        Assert.InRange(_cubic.Window, 70 * Segment, 71 * Segment);
+    }
+
+    [Fact]
+    public void The_loss_of_a_repair_continues_the_recovery_without_a_further_reduction()
+    {
+        GrowTo(100);
+        Congest();
+        _cubic.OnLost(new SentPacket { SentAt = _now, Size = Segment, IsRepair = true }, _now);
+        Assert.False(_cubic.OnProbeTimeout(_now += 1));
+        Ack(Segment, isLimited: true);
+        Assert.Equal(70 * Segment, _cubic.Window);
+    }
+
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void After_a_loss_pacing_avoids_bursts_unless_the_socket_has_overflowed(bool hasOverflowed, bool avoidsBursts)
+    {
+        GrowTo(100);
+        _cubic.OnBudget(new Budget(Budget.NoLimit, Overflows: 0), _now);
+        _cubic.OnBudget(new Budget(Budget.NoLimit, hasOverflowed ? 1 : 0), _now);
+        Congest();
+        Assert.Equal(70 * Segment, _cubic.Window);
+        Assert.Equal(avoidsBursts, _cubic.IsLossy);
+    }
+
+    [Fact]
+    public void A_transfer_whose_tail_probe_is_lost_waits_for_the_timeout_of_TCP_and_begins_with_one_segment()
+    {
+        GrowTo(100);
+        var heardAt = _now;
+        Assert.True(_cubic.OnProbeTimeout(_now += 1));
+        Assert.False(_cubic.OnProbeTimeout(_now += 1));
+        AnswerProbe();
+        Assert.Equal(heardAt + Timeout, _cubic.ResumesAt);
+        Assert.Equal(Segment, _cubic.Window);
+        Assert.True(_cubic.IsInSlowStart);
+    }
+
+    [Fact]
+    public void Timeouts_double_until_three_in_a_row_let_probes_test_the_path()
+    {
+        GrowTo(100);
+        Lose(1);
+        for (var i = 0; i < 3; i++)
+        {
+            var sentAt = _now;
+            Assert.False(_cubic.OnProbeTimeout(_now += 1));
+            AnswerProbe();
+            Assert.Equal(sentAt + (Timeout << i), _cubic.ResumesAt);
+            _now = _cubic.ResumesAt;
+        }
+        Assert.True(_cubic.OnProbeTimeout(_now += 1));
+    }
+
+    [Fact]
+    public void Answers_to_pings_do_not_let_a_transfer_repeat_lost_flights_without_a_timeout()
+    {
+        GrowTo(100);
+        foreach (var waits in (bool[])[false, true])
+        {
+            _now += MonotonicNanos.PerMillisecond;
+            Lose(1);
+            _cubic.OnAcknowledged(Sample(bytes: 41, isLimited: true) with { IsBare = true, BytesInFlight = 0 });
+            Assert.Equal(waits, _cubic.ResumesAt > _now);
+        }
+    }
+
+    [Fact]
+    public void Data_that_was_only_late_causes_no_timeout()
+    {
+        GrowTo(100);
+        Stall();
+        _cubic.OnAcknowledged(Sample(Segment, isLimited: true) with { EarliestSentAt = _now - Rtt });
+        Assert.True(_cubic.ResumesAt < _now);
+        Assert.True(_cubic.Window >= 100 * Segment);
+    }
+
+    [Fact]
+    public void An_overflow_of_the_receiver_causes_no_timeout()
+    {
+        _cubic.OnBudget(new Budget(Budget.NoLimit, Overflows: 0), _now);
+        GrowTo(100);
+        Stall();
+        _cubic.OnBudget(new Budget(Budget.NoLimit, Overflows: 1), _now);
+        AnswerProbe();
+        Assert.True(_cubic.ResumesAt < _now);
+    }
+
+    [Fact]
+    public void A_short_burst_keeps_probes_with_data()
+    {
+        var cubic = Create(1 << 30);
+        cubic.OnWaiting(true, _now);
+        for (var i = 1; i < 5; i++)
+            Assert.True(cubic.OnProbeTimeout(_now + i * 10 * MonotonicNanos.PerMillisecond));
+    }
+
+    [Fact]
+    public void A_spurious_timeout_is_undone()
+    {
+        GrowTo(100);
+        Stall();
+        AnswerProbe();
+        _cubic.OnSpuriousCongestion();
+        Assert.True(_cubic.ResumesAt < _now);
+        Assert.Equal(100 * Segment, _cubic.Window);
     }
 
     [Fact]
@@ -108,27 +233,25 @@ public class CubicSpec
     {
         GrowTo(100);
         var before = _cubic.Window;
-        _cubic.OnCongestion(_now, Rtt);
+        Congest();
         _cubic.OnSpuriousCongestion();
         Assert.Equal(before, _cubic.Window);
     }
 
     [Fact]
-    public void Persistent_congestion_restarts_slow_start_and_is_not_undone()
+    public void Persistent_congestion_restarts_slow_start()
     {
         GrowTo(100);
-        _cubic.OnCongestion(_now, Rtt);
+        Lose(1);
         _cubic.OnPersistentCongestion();
-        Assert.Equal(4 * Segment, _cubic.Window);
+        Assert.Equal(Segment, _cubic.Window);
         Assert.True(_cubic.IsInSlowStart);
-        _cubic.OnSpuriousCongestion();
-        Assert.Equal(4 * Segment, _cubic.Window);
     }
 
     [Fact]
     public void The_window_does_not_exceed_its_maximum()
     {
-        var cubic = new CubicCongestionController(Segment, 50 * Segment);
+        var cubic = Create(50 * Segment);
         for (var i = 0; i < 100; i++)
             cubic.OnAcknowledged(Sample(10 * Segment, true));
         Assert.Equal(50 * Segment, cubic.Window);
@@ -166,9 +289,42 @@ public class CubicSpec
     {
         ICongestionController congestion = new FixedCongestionController(99_000);
         congestion.OnAcknowledged(Sample(Segment, true));
-        congestion.OnCongestion(_now, Rtt);
+        congestion.OnCongestion(_now);
         congestion.OnPersistentCongestion();
         Assert.Equal(99_000, congestion.Window);
+    }
+
+    private static CubicCongestionController Create(int maximum) => new(
+        ProtocolSettings.Default with { CongestionControl = CongestionControl.Cubic, MaximumCongestionWindow = maximum },
+        Segment,
+        isSameMachine: false);
+
+    private void Lose(int segments)
+    {
+        _cubic.OnCongestion(_now);
+        for (var i = 0; i < segments; i++)
+            _cubic.OnLost(new SentPacket { SentAt = _now, Size = Segment }, _now);
+    }
+
+    // A loss, and the end of its recovery.
+    private void Congest()
+    {
+        Lose(1);
+        _now++;
+        Ack(Segment, isLimited: true);
+    }
+
+    private void Stall()
+    {
+        _cubic.OnProbeTimeout(_now += 1);
+        _cubic.OnProbeTimeout(_now += 1);
+    }
+
+    // The answer to the probe that was just sent shows that all before it is lost.
+    private void AnswerProbe()
+    {
+        Lose(1);
+        _cubic.OnAcknowledged(Sample(bytes: 41, isLimited: true) with { EarliestSentAt = _now });
     }
 
     private void GrowTo(int segments)
@@ -198,13 +354,13 @@ public class CubicSpec
     {
         Now = _now,
         Bytes = bytes,
-        GrowthBytes = bytes,
+        BytesInFlight = _cubic.Window,
         TotalDelivered = 0,
         LargestNumber = ++_number,
         NextNumber = _number + _cubic.Window / Segment,
         IsWindowLimited = isLimited,
-        SentAt = 0,
-        Followers = 0,
+        SentAt = _now,
+        EarliestSentAt = _now - Rtt,
         HasRtt = hasRtt,
         Rtt = _rtt,
     };

@@ -171,14 +171,13 @@ public sealed class StreamWindowSpec
             {
                 Now = path._now,
                 Bytes = size,
-                GrowthBytes = size,
                 BytesInFlight = _inFlight,
                 TotalDelivered = _delivered,
                 LargestNumber = 0,
                 NextNumber = 0,
                 IsWindowLimited = true,
                 SentAt = sentAt,
-                Followers = 0,
+                EarliestSentAt = 0,
                 HasRtt = true,
                 Rtt = _rtt,
             });

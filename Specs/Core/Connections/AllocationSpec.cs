@@ -44,8 +44,9 @@ public class AllocationSpec
     [Theory]
     [InlineData(CongestionControl.Fixed, LaneIds.FirstOrdinary, 100, 20_000, 1_200)]
     [InlineData(CongestionControl.Cubic, LaneIds.FirstOrdinary, 100, 20_000, 1_200)]
-    [InlineData(CongestionControl.Bounded, LaneIds.Bulk, 60_000, 500, 1_200)]
-    [InlineData(CongestionControl.Bounded, LaneIds.FirstOrdinary, 65_536, 500, 1_200)]
+    [InlineData(CongestionControl.Bounded, LaneIds.FirstOrdinary, 100, 20_000, 1_200)]
+    [InlineData(CongestionControl.Fixed, LaneIds.Bulk, 60_000, 500, 1_200)]
+    [InlineData(CongestionControl.Fixed, LaneIds.FirstOrdinary, 65_536, 500, 1_200)]
     [InlineData(CongestionControl.Fixed, LaneIds.Bulk, 65_536, 1_000, Datagram.MaximumSize)]
     public void Retransmission_allocates_nothing(CongestionControl control, int channel, int size, int messages, int datagram)
     {

@@ -182,16 +182,15 @@ public class LossDetectorSpec
     }
 
     [Fact]
-    public void A_loss_is_isolated_if_the_packet_that_was_sent_together_with_it_arrives()
+    public void Only_as_much_as_was_lost_counts_as_a_repair()
     {
-        Send(4);
-        _now += Millisecond;
-        Send(4);
+        Send(5);
         _now += Rtt;
-        Ack((3, 3), (5, 8));
-        // Packet 2 is lost like packet 1, and packet 5 was sent later than packet 4.
-        Assert.Equal([false, true, false], _congestion.Isolated);
-        Assert.Equal(4, _congestion.Followers);
+        Ack((3, 5));
+        Send(6);
+        _now += Rtt;
+        Ack((3, 5), (9, 11));
+        Assert.Equal([false, false, true, true, false], _congestion.Repairs);
     }
 
     [Fact]
@@ -331,23 +330,19 @@ public class LossDetectorSpec
 
         public long Window => 1 << 20;
 
-        public List<bool> Isolated { get; } = [];
-
-        public int Followers { get; private set; }
+        public List<bool> Repairs { get; } = [];
 
         public long BytesLost { get; private set; }
 
         public double PacingRate(RttEstimator rtt) => 1;
 
-        public void OnAcknowledged(in AckSample sample) => Followers += sample.Followers;
-
-        public void OnLost(in SentPacket packet, bool isIsolated)
+        public void OnLost(in SentPacket packet, long now)
         {
             BytesLost += packet.Size;
-            Isolated.Add(isIsolated);
+            Repairs.Add(packet.IsRepair);
         }
 
-        public void OnCongestion(long now, long minimumRtt) => Events++;
+        public void OnCongestion(long now) => Events++;
 
         public void OnPersistentCongestion() => PersistentEvents++;
 

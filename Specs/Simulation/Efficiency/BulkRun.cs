@@ -44,7 +44,11 @@ internal sealed class BulkRun
             Queue = (long)(queue * bandwidth * milliseconds / 1e3),
             Loss = LossModel.Random(loss),
         };
-        _nodes = new TwoNodes(_conditions, ProtocolSettings.Default with { CongestionControl = control }, seed: seed).Connected();
+
+        // The manual's window for a link that nobody shares: rate × round trip.
+        var window = Math.Clamp((int)(megabits * 125 * milliseconds), 16 << 10, 16 << 20);
+        var settings = ProtocolSettings.Default with { CongestionControl = control, FixedWindow = window };
+        _nodes = new TwoNodes(_conditions, settings, seed: seed).Connected();
         _nodes.Link.Account.OnDelivered = OnDelivered;
         _nodes.Feed(LaneIds.Bulk, BulkSize, long.MaxValue);
         _connectedAt = _nodes.NowNanos;

@@ -39,10 +39,13 @@ public class BulkSpec
     [Trait("Category", "Slow")]
     [InlineData(0.05, 0.8)]
     [InlineData(0.1, 0.7)]
-    public void Random_loss_costs_little_goodput_at_fifty_milliseconds(double loss, double goodput)
+    public void With_a_fixed_window_random_loss_costs_little_goodput_at_fifty_milliseconds(double loss, double goodput)
     {
         for (var seed = 1; seed <= 3; seed++)
-            AssertLossCostsLittle(new BulkRun(100, 50, loss, 1, seed).Run(2).Mark().Run(4), goodput, seed);
+        {
+            var run = new BulkRun(100, 50, loss, 1, seed, CongestionControl.Fixed);
+            AssertLossCostsLittle(run.Run(2).Mark().Run(4), goodput, seed);
+        }
     }
 
     [Theory]
@@ -50,19 +53,19 @@ public class BulkSpec
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void One_percent_loss_at_fifty_milliseconds_costs_little_goodput_and_far_less_than_with_CUBIC(int seed)
+    public void One_percent_loss_at_fifty_milliseconds_costs_a_fixed_window_far_less_than_CUBIC(int seed)
     {
-        var bounded = new BulkRun(100, 50, 0.01, 1, seed).Run(2).Mark().Run(4);
-        AssertLossCostsLittle(bounded, 0.85, seed);
-        Assert.True(bounded.GoodputIncludingStart >= 0.7, $"{bounded.GoodputIncludingStart:p1} including the start; {bounded}");
+        var steady = new BulkRun(100, 50, 0.01, 1, seed, CongestionControl.Fixed).Run(2).Mark().Run(4);
+        AssertLossCostsLittle(steady, 0.85, seed);
+        Assert.True(steady.GoodputIncludingStart >= 0.7, $"{steady.GoodputIncludingStart:p1} including the start; {steady}");
         if (seed > 1)
             return;
 
-        bounded.Run(2);
-        var cubic = new BulkRun(100, 50, 0.01, 1, seed, CongestionControl.Cubic).Run(2).Mark().Run(6);
+        steady.Run(2);
+        var cubic = new BulkRun(100, 50, 0.01, 1, seed).Run(2).Mark().Run(6);
         // Like Reno it has an average window of about 1.2/√p packets at a loss rate p: here 12, while the path holds 520.
         Assert.InRange(cubic.Goodput, 0.01, 0.1);
-        Assert.True(bounded.Goodput >= 5 * cubic.Goodput, $"{bounded}; {cubic}");
+        Assert.True(steady.Goodput >= 5 * cubic.Goodput, $"{steady}; {cubic}");
     }
 
     [Theory]
@@ -71,9 +74,9 @@ public class BulkSpec
     [InlineData(1)]
     [InlineData(20)]
     [InlineData(100)]
-    public void Thirty_percent_loss_leaves_a_third_of_the_bandwidth(double milliseconds)
+    public void Thirty_percent_loss_leaves_a_fixed_window_a_third_of_the_bandwidth(double milliseconds)
     {
-        var run = new BulkRun(100, milliseconds, 0.3, 1, 1).Run(6).Mark().Run(6);
+        var run = new BulkRun(100, milliseconds, 0.3, 1, 1, CongestionControl.Fixed).Run(6).Mark().Run(6);
         Assert.True(run.Goodput >= 0.33, $"{run}");
     }
 

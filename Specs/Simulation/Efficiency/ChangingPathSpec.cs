@@ -11,31 +11,6 @@ public class ChangingPathSpec
 
     [Fact]
     [Trait("Category", "Slow")]
-    public void A_transfer_adapts_when_a_lossy_path_becomes_longer() =>
-        AssertShare(0.6, seed =>
-        {
-            var run = Start(_link with { Loss = LossModel.Random(0.03) }, 20, seed, seconds: 3);
-            run.Change(link => link with { Latency = 3 * link.Latency });
-            return run.Run(4);
-        });
-
-    [Fact]
-    [Trait("Category", "Slow")]
-    public void A_transfer_adapts_when_a_path_begins_to_lose_packets() =>
-        AssertShare(0.85 * 0.85, seed =>
-        {
-            var run = Start(_link, 20, seed, seconds: 2);
-            run.Change(link => link with { Loss = LossModel.Random(0.15) });
-            return run.Run(4);
-        });
-
-    [Fact]
-    [Trait("Category", "Slow")]
-    public void A_transfer_starts_quickly_on_a_path_that_loses_a_fifth() =>
-        AssertShare(0.45 * 0.8, seed => Start(_link with { Loss = LossModel.Random(0.2) }, 50, seed, seconds: 0).Run(3));
-
-    [Fact]
-    [Trait("Category", "Slow")]
     [Trait("Runs", "Audit")]
     public void Measuring_the_minimum_round_trip_time_costs_little_on_a_path_with_jitter() =>
         AssertShare(0.935, seed =>

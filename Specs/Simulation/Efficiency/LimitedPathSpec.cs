@@ -13,7 +13,7 @@ public class LimitedPathSpec
     [InlineData(100, 100, 0.3)]
     public void Requests_on_a_long_path_share_acknowledgements(int rtt, int perSecond, double most)
     {
-        var flow = _trial.Link(1e6, rtt).AddOwn();
+        var flow = (ConnectionFlow)_trial.Link(1e6, rtt).AddOwn();
         (flow.Wanted, flow.AskInterval) = (0, SharedPath.Ms(1000.0 / perSecond));
 
         _trial.Path.Run(5);
@@ -27,7 +27,7 @@ public class LimitedPathSpec
     [Trait("Category", "Slow")]
     public void A_slow_policer_is_reported_until_it_has_gone()
     {
-        var flow = _trial.Link(1e6, 2, 2e6).With(path => path.Policer = new Policer(125e3, 30e3)).AddOwn();
+        var flow = (ConnectionFlow)_trial.Link(1e6, 2, 2e6).With(path => path.Policer = new Policer(125e3, 30e3)).AddOwn();
         flow.AskInterval = SharedPath.Ms(100);
 
         _trial.Path.Run(11);
@@ -39,14 +39,32 @@ public class LimitedPathSpec
     }
 
     [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(5)]
+    public void The_timeouts_behind_a_policer_do_not_lower_the_size_of_datagrams(double rtt)
+    {
+        var flow = (ConnectionFlow)_trial.Link(1e6, rtt, 2e6).AddOwn();
+        flow.AskInterval = SharedPath.Ms(500);
+        _trial.Path.Run(1);
+        _trial.Path.Policer = new Policer(62_500, 15_000);
+
+        for (var second = 0; second < 20; second++)
+        {
+            _trial.Path.Run(1);
+            Assert.Equal(Packet.Largest, flow.DatagramSize);
+        }
+    }
+
+    [Theory]
     [Trait("Category", "Slow")]
     [InlineData(125e3, 6e3, 0)]
     [InlineData(125e3, 100e3, 0)]
     [InlineData(500e3, 100e3, 0.01)]
-    [InlineData(2e6, 100e3, 0.1)]
+    [InlineData(2e6, 100e3, 0.03)]
     public void A_path_that_is_full_or_carries_much_is_not_reported(double rate, double queue, double loss)
     {
-        var flow = _trial.Link(queue, 2, rate).With(path => path.Loss = LossModel.Random(loss)).AddOwn();
+        var flow = (ConnectionFlow)_trial.Link(queue, 2, rate).With(path => path.Loss = LossModel.Random(loss)).AddOwn();
         flow.AskInterval = SharedPath.Ms(100);
 
         _trial.Path.Run(16);

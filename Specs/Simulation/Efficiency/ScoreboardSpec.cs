@@ -2,37 +2,37 @@ using ActorUdp.Simulation.Scoring;
 
 namespace ActorUdp.Specs.Simulation.Efficiency;
 
-/// <summary>The scenarios in which a controller can collapse: busy hosts, incast, policers, and paths that change.</summary>
+/// <summary>
+/// Drawn paths beside TCP, and the scenarios in which a controller can collapse: busy hosts, incast and changing paths.
+/// </summary>
 [Trait("Category", "Slow")]
 public class ScoreboardSpec
 {
+    [Fact]
+    public void On_drawn_paths_the_default_controller_does_what_TCP_does_in_its_place() =>
+        AssertTargets("in-place-of-tcp", firstSeed: 1_000, seeds: 50);
+
     [Theory]
     [InlineData("starved")]
     [InlineData("jitter")]
     [InlineData("ack-bunches")]
     [InlineData("incast")]
     [InlineData("gather")]
-    [InlineData("pol-crowd-24")]
     [InlineData("pol-senders")]
-    [InlineData("pol-lan-senders")]
-    [InlineData("pol-deep-tcp")]
-    [InlineData("pol-lan-tcp")]
-    [InlineData("pol-fast-tcp")]
-    [InlineData("pol-near-tcp")]
     [InlineData("tcp-burst")]
-    [InlineData("pol-trickle")]
-    [InlineData("pol-jitter")]
-    public void The_default_controller_meets_its_targets(string scenario) =>
-        Assert.All(
-            Scoreboard.Named(scenario).Run(ProtocolSettings.Default.CongestionControl, firstSeed: 0, seeds: 12, jobs: 1),
-            score => Assert.True(score.Holds, $"{score}"));
+    public void The_default_controller_meets_its_targets(string scenario) => AssertTargets(scenario, firstSeed: 0, seeds: 12);
 
     [Theory]
     [Trait("Runs", "Audit")]
-    [InlineData("crowd-24")]
-    [InlineData("crowd-100")]
-    [InlineData("pol-crowd-100")]
-    public void Many_flows_leave_room_for_TCP(string scenario) => The_default_controller_meets_its_targets(scenario);
+    [InlineData("alone")]
+    [InlineData("gc")]
+    [InlineData("route")]
+    [InlineData("pol-deep")]
+    [InlineData("pol-shallow")]
+    [InlineData("pol-slow")]
+    [InlineData("pol-lan-senders")]
+    public void The_default_controller_meets_its_other_targets(string scenario) =>
+        AssertTargets(scenario, firstSeed: 0, seeds: 24);
 
     [Theory]
     [Trait("Runs", "Audit")]
@@ -60,7 +60,14 @@ public class ScoreboardSpec
     [InlineData("wakes", 100)]
     [InlineData("recovers", 160)]
     public void A_quiet_connection_is_fast_when_it_wakes_up(string scenario, int firstSeed) =>
-        Assert.All(
-            Scoreboard.Named(scenario).Run(ProtocolSettings.Default.CongestionControl, firstSeed, seeds: 40, jobs: 1),
-            score => Assert.True(score.Holds, $"{score}"));
+        AssertTargets(scenario, firstSeed, seeds: 40);
+
+    private static void AssertTargets(string scenario, int firstSeed, int seeds)
+    {
+        List<string> remarks = [];
+        var oneByOne = new ParallelOptions { MaxDegreeOfParallelism = 1 };
+        var control = ProtocolSettings.Default.CongestionControl;
+        var scores = Scoreboard.Named(scenario).Run(control, firstSeed, seeds, oneByOne, remarks.Add);
+        Assert.All(scores, score => Assert.True(score.Holds, string.Join('\n', [$"{score}", .. remarks])));
+    }
 }

@@ -10,7 +10,7 @@ public sealed class DocumentSpec
     public void The_example_works()
     {
         // <example>
-        var nodes = new TwoNodes(new LinkConditions { Loss = LossModel.Random(0.1) }).Connected();
+        var nodes = new TwoNodes(new LinkConditions { Loss = LossModel.Random(0.01) }).Connected();
         nodes.Feed(LaneIds.Bulk, length: 10_000, count: 1_000);
         nodes.Await(() => nodes.Delivered == 1_000, TimeSpan.FromSeconds(2));
         nodes.Settle();

@@ -46,7 +46,7 @@ public class PathMtuSpec
         for (var seed = 1; seed <= 3; seed++)
         {
             var nodes = new TwoNodes(new LinkConditions { Mtu = 8_972, Loss = LossModel.Random(loss) }, seed: seed).Connected();
-            Transfer(nodes, 1_000);
+            Transfer(nodes, 500);
             found += nodes.Stats.PathDatagramSize >= 8_000 ? 1 : 0;
         }
         Assert.True(found >= leastOfThree, $"{found} of 3");

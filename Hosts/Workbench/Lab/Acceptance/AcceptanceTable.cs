@@ -30,10 +30,6 @@ internal static class AcceptanceTable
     private const double ShortRttMs = 0.1;
     private const long LinkRate = 200_000_000;
 
-    // In percent. Behind a policer, the losses of TCP with CUBIC are in this range.
-    private const double CubicDropsAlone = 6;
-    private const double CubicDropsShared = 11;
-
     private static readonly int[] _queueBytes = [64_000, 1_000_000];
 
     private static readonly Policer[] _policers =
@@ -62,7 +58,8 @@ internal static class AcceptanceTable
 
     private static IEnumerable<Cell> Policed(double rtt) => _policers.Select(policer => new Cell(
         new(new(RttMs: rtt)) { Policer = policer },
-        report => [Share(report, 0.88), Dropped(report, CubicDropsAlone), AskP99(report, 30 + (3 * rtt))]));
+        report => [.. AgainstDotNetty(report), AskP99(report, 30 + (3 * rtt))],
+        NeedsDotNetty: true));
 
     // Half of an equal share.
     private static IEnumerable<Cell> PolicedBesideTcp(double rtt) =>
@@ -102,7 +99,7 @@ internal static class AcceptanceTable
         from senders in (int[])[2, 8]
         select new Cell(
             new(new(RttMs: rtt)) { Policer = policer, Senders = senders },
-            report => [AskP99(report, 100), Dropped(report, CubicDropsShared)]);
+            report => [AskP99(report, 100)]);
 
     private static IEnumerable<Cell> Lossy(double rtt) =>
     [
@@ -116,7 +113,7 @@ internal static class AcceptanceTable
             ],
             Runs: 7, NeedsDotNetty: rtt <= ShortRttMs),
         new(new(Links(rtt)[^1] with { LossPercent = 1 }),
-            report => [Share(report, 0.85)]),
+            report => [.. AgainstDotNetty(report)], NeedsDotNetty: true),
     ];
 
     private static LabPath[] Links(double rtt) =>

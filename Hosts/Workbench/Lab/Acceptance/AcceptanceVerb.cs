@@ -46,7 +46,7 @@ internal static class AcceptanceVerb
                 var report = await measurement.RunAsync(say, needsRival: ours => Misses(cell.Judge(ours)));
                 Check[] checks = [.. cell.Judge(report), .. report.ActorUdp.Problems.Select(text => Check.AtMost(text, 1, 0))];
                 if (comparesRates)
-                    checks = [.. checks, .. AcceptanceTable.AgainstDotNetty(report)];
+                    checks = [.. checks.Union(AcceptanceTable.AgainstDotNetty(report))];
                 if (Misses(checks))
                     checks = [.. checks, .. OfDotNetty(cell, report)];
                 var validity = report.IsValid ? "" : " (not valid: too little processor time)";

@@ -2,7 +2,9 @@ using static ActorUdp.Simulation.Scoring.SharedPath;
 
 namespace ActorUdp.Simulation.Scoring;
 
-/// <summary>The rule of PIE (RFC 8033, section 4) with its default values: a target of 15 ms, and an update every 15 ms.</summary>
+/// <summary>
+/// The rule of PIE (RFC 8033, section 4) with its default values: a target of 15 ms, and an update every 15 ms.
+/// </summary>
 internal sealed class PieRule
 {
     private const double Target = 0.015;

@@ -3,8 +3,8 @@ using static ActorUdp.Simulation.Scoring.SharedPath;
 namespace ActorUdp.Simulation.Scoring;
 
 /// <summary>
-/// The receiving end of a <see cref="KernelFlow"/>. The kernel acknowledges every second segment, and each one near a gap. It also
-/// does so while the process pauses, until the socket is full.
+/// The receiving end of a <see cref="KernelFlow"/>. The kernel acknowledges every second segment, and each one near a gap. It
+/// also does so while the process pauses, until the socket is full.
 /// </summary>
 internal sealed class KernelReceiver(SharedPath path, KernelFlow flow, Host host)
 {
