@@ -42,11 +42,14 @@ public class PathMtuSpec
     [InlineData(0.2, 2)]
     public void Random_loss_does_not_prevent_the_discovery(double loss, int leastOfThree)
     {
+        // A window that follows such loss is too small to need large datagrams.
+        var settings = ProtocolSettings.Default with { CongestionControl = CongestionControl.Fixed, FixedWindow = 128 << 10 };
         var found = 0;
         for (var seed = 1; seed <= 3; seed++)
         {
-            var nodes = new TwoNodes(new LinkConditions { Mtu = 8_972, Loss = LossModel.Random(loss) }, seed: seed).Connected();
-            Transfer(nodes, 500);
+            var link = new LinkConditions { Mtu = 8_972, Loss = LossModel.Random(loss) };
+            var nodes = new TwoNodes(link, settings, seed: seed).Connected();
+            Transfer(nodes, 1_000);
             found += nodes.Stats.PathDatagramSize >= 8_000 ? 1 : 0;
         }
         Assert.True(found >= leastOfThree, $"{found} of 3");
