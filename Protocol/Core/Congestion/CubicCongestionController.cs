@@ -49,6 +49,7 @@ internal sealed class CubicCongestionController : ICongestionController
 
     // A recovery ends when a packet arrives that was sent later.
     private long _recoversAfter;
+    private bool _owesReduction;
 
     /// <param name="settings">Limit the window, and say whether the queue has a bound.</param>
     /// <param name="datagramSize">The size of a full datagram.</param>
@@ -126,6 +127,8 @@ internal sealed class CubicCongestionController : ICongestionController
             OnPersistentCongestion();
         else if (sample.SentAt <= _recoversAfter && _cubic.IsRecovering)
             _cubic.OnAcknowledgedInRecovery((double)sample.Bytes / _size, (double)sample.BytesInFlight / _size);
+        else if (_cubic.IsRecovering && _owesReduction)
+            Reduce(_reducedAt, sample.Now);
         else if (_cubic.IsRecovering)
             _cubic.EndRecovery();
         else if (sample.SentAt >= ResumesAt && IsUsed(sample))
@@ -141,11 +144,13 @@ internal sealed class CubicCongestionController : ICongestionController
         if (!packet.IsBare)
             _dataLostAt = now;
 
-        // TCP's recovery lasts until the lost data has arrived, so the loss of a repair is no new event. Nor is that of a probe.
+        // TCP's recovery lasts until the lost data has arrived. Only then do other losses of that time reduce the window again.
         var isProbe = _timeout.IsStalled && _cubic.IsRecovering;
-        var continuesRecovery = packet.IsRepair || isProbe;
-        if (packet.SentAt > _reducedAt && !continuesRecovery)
-            Reduce(packet, now);
+        var isNew = packet.SentAt > _reducedAt && !packet.IsRepair && !isProbe;
+        if (isNew && _cubic.IsRecovering && packet.SentAt <= _recoversAfter)
+            _owesReduction = true;
+        else if (isNew)
+            Reduce(packet.SentAt, now);
         else if (packet.IsRepair && !_cubic.IsInSlowStart)
             ContinueRecovery(now);
         _cubic.OnLost((double)packet.Size / _size);
@@ -240,12 +245,14 @@ internal sealed class CubicCongestionController : ICongestionController
     private void ContinueRecovery(long now)
     {
         _recoversAfter = now;
+        _owesReduction &= _cubic.IsRecovering;
         _cubic.ContinueRecovery();
     }
 
-    private void Reduce(in SentPacket lost, long now)
+    private void Reduce(long sentAt, long now)
     {
-        if (!_socket.HasOverflowedSince(lost.SentAt))
+        _owesReduction = false;
+        if (!_socket.HasOverflowedSince(sentAt))
             _congestedAt = now;
         _reducedAt = now;
         _recoversAfter = now;
