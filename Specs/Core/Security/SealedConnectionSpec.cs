@@ -27,26 +27,29 @@ public class SealedConnectionSpec
     [Fact]
     public void A_packet_number_is_never_used_for_two_contents()
     {
+        // With half of the datagrams lost, any other window would allow only a few.
+        var settings = ProtocolSettings.Default with { CongestionControl = CongestionControl.Fixed, FixedWindow = 16 << 10 };
+        var wired = new Wired(settings, usesTls: true, accepts: TlsPolicy.Required).Connected();
         var random = new Random(1);
         var contents = new Dictionary<ulong, byte[]>();
         for (var i = 0; i < 2_000; i++)
         {
-            _wired.Send(random.Next(LaneIds.FirstOrdinary + 1), random.Next(3_000));
-            foreach (var datagram in _wired.Sent())
+            wired.Send(random.Next(LaneIds.FirstOrdinary + 1), random.Next(3_000));
+            foreach (var datagram in wired.Sent())
             {
                 PacketHeader.Read(datagram, out var header);
                 if (header.Type == PacketType.Sealed)
                     Assert.True(contents.TryAdd(header.PacketNumber, datagram), $"{header.PacketNumber} twice");
                 var fate = random.Next(4);
                 if (fate == 0)
-                    _wired.Outbound.OnTooLarge(datagram.Length, _wired.Now);
+                    wired.Outbound.OnTooLarge(datagram.Length, wired.Now);
                 else if (fate > 1)
-                    _wired.Arrive(datagram);
+                    wired.Arrive(datagram);
             }
-            _wired.Pass(TimeSpan.FromMilliseconds(random.Next(20)));
-            _wired.Outbound.OnTimeout(_wired.Now);
-            foreach (var answer in _wired.Answers().Where(_ => random.Next(3) > 0))
-                _wired.Outbound.OnDatagram(new(answer, _wired.Now));
+            wired.Pass(TimeSpan.FromMilliseconds(random.Next(20)));
+            wired.Outbound.OnTimeout(wired.Now);
+            foreach (var answer in wired.Answers().Where(_ => random.Next(3) > 0))
+                wired.Outbound.OnDatagram(new(answer, wired.Now));
         }
         Assert.InRange(contents.Count, 1_000, int.MaxValue);
     }
