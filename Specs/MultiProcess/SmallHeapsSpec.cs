@@ -60,7 +60,7 @@ public sealed class SmallHeapsSpec(ITestOutputHelper output)
     /// <summary>Waits until each message of a process has arrived, or is reported.</summary>
     /// <param name="process">The sender.</param>
     /// <param name="nodes">Its nodes.</param>
-    /// <param name="recipient">The process that counts the arrivals, because its answers may be lost; null: answers count.</param>
+    /// <param name="recipient">Counts the arrivals, because its answers may be lost; null: answers count.</param>
     private static async Task<Dictionary<int, HeapTally>> Settled(NodeProcess process, string[] nodes, NodeProcess? recipient)
     {
         using var timeout = new CancellationTokenSource(_patience);
@@ -130,7 +130,8 @@ public sealed class SmallHeapsSpec(ITestOutputHelper output)
         var ofHealthy = await Settled(healthy, others, recipient: null);
         if (pausedNodes > 0)
             await Settled(paused, addresses[2], small);
-        output.WriteLine($"Sent: {ofSmall.Values.Sum(tally => tally.Sent)}, received: {ofHealthy.Values.Sum(tally => tally.Answered)}");
+        output.WriteLine($"Sent: {ofSmall.Values.Sum(tally => tally.Sent)}");
+        output.WriteLine($"Received: {ofHealthy.Values.Sum(tally => tally.Answered)}");
         output.WriteLine(small.Errors);
         AssertComplete(ofSmall, others, small);
         AssertComplete(ofHealthy, own, healthy);

@@ -48,7 +48,9 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
     /// </summary>
     public bool IsExhausted => IsPostponed || _decompressed >= MaximumDecompressed;
 
-    /// <summary>How often a recipient was called. If that hasn't changed, a message may be decoded again after an exception.</summary>
+    /// <summary>
+    /// How often a recipient was called. If that hasn't changed, a message may be decoded again after an exception.
+    /// </summary>
     public long Handled { get; private set; }
 
     /// <summary>A turn begins.</summary>
@@ -269,8 +271,10 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
         }
 
         // Last, because the report needs memory. If that fails, the handler must not get its messages again.
-        if (failure is not null)
-            Drop(MessageDropReason.HandlerFailed, $"{heading.Name}: {failure.GetType().Name}: {failure.Message}", heading.Name, failure);
+        if (failure is null)
+            return;
+        var detail = $"{heading.Name}: {failure.GetType().Name}: {failure.Message}";
+        Drop(MessageDropReason.HandlerFailed, detail, heading.Name, failure);
     }
 
     private static void CallInSpan(PayloadBatchHandler handler, ReceivedBatch batch, string? traceParent)

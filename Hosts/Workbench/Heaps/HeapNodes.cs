@@ -29,7 +29,8 @@ internal sealed class HeapNodes
             .On("start", command => nodes.Start((int)command["nodes"]!, (bool)command["fast"]!))
             .On("join", command => Cluster.Get(nodes._nodes[0].System).JoinAsync(Address.Parse((string)command["seed"]!)))
             .On("reach", command => nodes.ReachAsync(command["targets"].Deserialize<string[]>()!))
-            .On("send", command => Task.Run(() => nodes.SendAsync(command["traffic"].Deserialize<HeapTraffic>()!, (long)command["fits"]!)))
+            .On("send", command => Task.Run(
+                () => nodes.SendAsync(command["traffic"].Deserialize<HeapTraffic>()!, (long)command["fits"]!)))
             .On("tally", _ => nodes.Tally())
             .On("arrived", command => nodes.Arrived(command["from"].Deserialize<string[]>()!))
             .RunAsync();

@@ -13,7 +13,8 @@ namespace ActorUdp.Protocol;
 /// when it has delivered all earlier messages. So it waits for no other lane, which might need the reserve first.
 /// </item>
 /// <item>
-/// <b>Sending makes room for the reserve.</b> The message waits for that, but only for a while: its sender may have the same problem.
+/// <b>Sending makes room for the reserve.</b> The message waits for that, but only for a while. Two nodes might otherwise wait
+/// for each other.
 /// </item>
 /// </list>
 /// </remarks>
@@ -80,9 +81,12 @@ internal sealed class ReceiveMemory(long windows, long messages, long largest, S
     public bool IsInReserve(LaneMemory lane) => _inReserve == lane;
 
     /// <summary>Whether a lane of a connection has the reserve, and waits until sending has made room.</summary>
-    public bool AwaitsSending(ConnectionMemory connection) => _inReserve is { IsWaiting: true } lane && lane.Connection == connection;
+    public bool AwaitsSending(ConnectionMemory connection) =>
+        _inReserve is { IsWaiting: true } lane && lane.Connection == connection;
 
-    /// <summary>Looks again whether sending has made room. The connection that waits for that calls it from time to time.</summary>
+    /// <summary>
+    /// Looks again whether sending has made room. The connection that waits for that calls it from time to time.
+    /// </summary>
     /// <param name="now">The current time in nanoseconds.</param>
     /// <param name="forSilentPeers">How long silent peers may need to give way.</param>
     public void Retry(long now, long forSilentPeers)

@@ -4,7 +4,8 @@ namespace ActorUdp.Protocol;
 
 /// <summary>
 /// The receiving side of one reliable lane: accepts stream data in any order, and returns whole messages in order. It holds at
-/// most one window of data, one message in assembly, and a limited number of gaps. If an allocation fails, the call can be repeated.
+/// most one window of data, one message in assembly, and a limited number of gaps. If an allocation fails, the call can be
+/// repeated.
 /// </summary>
 internal sealed class LaneReassembly
 {

@@ -1,9 +1,9 @@
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// The timers of a connection's large messages. One may wait until sending has made room. And the connection ends if its peer stops
-/// within a message whose memory others wait for. The begun part is acknowledged, so that message can't be dropped alone. Its sender
-/// reports it. Nanoseconds.
+/// The timers of a connection's large messages. One may wait until sending has made room. And the connection ends if its peer
+/// stops within a message whose memory others wait for. The begun part is acknowledged, so that message can't be dropped alone.
+/// Its sender reports it. Nanoseconds.
 /// </summary>
 /// <param name="lanes">Those of the connection.</param>
 /// <param name="patience">After so long without an answer, a peer is unreachable.</param>

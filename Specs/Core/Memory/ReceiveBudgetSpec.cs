@@ -23,7 +23,8 @@ public sealed class ReceiveBudgetSpec
             foreach (var (lane, bytes) in messages)
                 crowd.Links[0].Outbound.Send(new OutboundMessage { Lane = lane, Body = bytes }, out _);
 
-            var haveArrived = crowd.RunUntil(() => crowd.Links[0].Outbound.IsDrained && crowd.Arrived.Count >= messages.Length, 10);
+            var haveArrived = crowd.RunUntil(
+                () => crowd.Links[0].Outbound.IsDrained && crowd.Arrived.Count >= messages.Length, seconds: 10);
 
             Assert.True(haveArrived, $"After allocation {failing} has failed, {crowd.Arrived.Count} messages have arrived.");
             var pairs = messages.OrderBy(sent => sent.Lane).Zip(crowd.Arrived.OrderBy(arrived => arrived.Lane));

@@ -85,7 +85,9 @@ public sealed class FailedCallsSpec : HeapNodesSpec
         await probe.ExpectMsgAsync("later", Patience);
     }
 
-    /// <summary>A connection that is being replaced may report a question as lost, so each such report causes another one.</summary>
+    /// <summary>
+    /// A connection that is being replaced may report a question as lost, so each such report causes another one.
+    /// </summary>
     private async Task Answers(IActorRef store)
     {
         List<Task> questions = [];
@@ -167,7 +169,8 @@ public sealed class FailedCallsSpec : HeapNodesSpec
         _fault.Arm(call: round);
         for (var i = 0; i < MessagesPerRound; i++)
             stores[random.Next(Recipients)].Tell(MessageOf(first + i, random));
-        await Eventually.Holds(() => Accounted() >= MessagesPerRound, () => $"Call {round}: {Accounted()} arrive or are reported.");
+        await Eventually.Holds(
+            () => Accounted() >= MessagesPerRound, () => $"Call {round}: {Accounted()} arrive or are reported.");
         _fault.Disarm();
 
         await Task.WhenAll(stores.Select(Answers));

@@ -40,10 +40,12 @@ public abstract class HeapNodesSpec : IAsyncLifetime
         () => warnings.Any(warning => $"{warning.Message}".Contains(text, StringComparison.Ordinal)),
         () => $"No warning says '{text}': {string.Join('\n', warnings.Select(warning => warning.Message))}");
 
-    private protected RemoteNode Start(string settings, TransportEnvironment? environment = null, Remoting remoting = Remoting.Udp)
+    private protected RemoteNode Start(
+        string settings, TransportEnvironment? environment = null, Remoting remoting = Remoting.Udp)
     {
+        const string Quick = "akka.log-dead-letters = off, actor-udp.shutdown-flush-timeout = 100 ms";
         var config = ConfigurationFactory.ParseString($"akka.remote.flush-wait-on-shutdown = 100 ms\n{settings}")
-            .WithFallback(ConfigurationFactory.ParseString("akka.log-dead-letters = off, actor-udp.shutdown-flush-timeout = 100 ms"))
+            .WithFallback(ConfigurationFactory.ParseString(Quick))
             .WithFallback(RemoteNode.Configuration(remoting, port: 0, isClustered: false));
 
         // Only this setup gets the system before its remoting starts. Akka calls it again when its settings change.

@@ -13,7 +13,8 @@ public sealed class MemoryLimitsSpec : HeapNodesSpec
     public async Task A_backlog_keeps_no_objects_and_its_dead_letters_have_copies()
     {
         const int Messages = 200;
-        var a = Start($"{UdpOnly}actor-udp.send-queue.overflow = 4 MiB", new() { Network = new Firewall { IsClosed = true }.Network });
+        var firewall = new Firewall { IsClosed = true };
+        var a = Start($"{UdpOnly}actor-udp.send-queue.overflow = 4 MiB", new() { Network = firewall.Network });
         var deadLetters = Collect<DeadLetter>(a);
         var target = (UdpActorRef)a.Provider.ResolveActorRef($"{Start(UdpOnly).Address}/user/archive");
 

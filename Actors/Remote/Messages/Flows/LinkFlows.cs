@@ -49,7 +49,9 @@ internal sealed class LinkFlows
     public bool IsHeard => _known.IsHeard;
 
     /// <inheritdoc cref="IAkkaLink.MayBeClient"/>
-    /// <remarks>The connection of a process that has crashed stays for a while, also after the link that had reached it.</remarks>
+    /// <remarks>
+    /// The connection of a process that has crashed stays for a while, also after the link that had reached it.
+    /// </remarks>
     public bool MayBeClient => _table.At(_link.Peer).Any(claimant => claimant.Claim is { WasDialed: false } or { HadFlow: true });
 
     /// <summary>When a decision may be due.</summary>

@@ -176,7 +176,9 @@ internal sealed class OverflowQueue(
         limits.GiveUp(records, new(UnsentReason.NoAnswer, why));
     }
 
-    /// <summary>Gives up the application's messages to this silent node, because those to other nodes need their memory.</summary>
+    /// <summary>
+    /// Gives up the application's messages to this silent node, because those to other nodes need their memory.
+    /// </summary>
     /// <param name="bytes">How much memory they need.</param>
     public void GiveWay(long bytes)
     {
@@ -250,7 +252,8 @@ internal sealed class OverflowQueue(
         {
             return isAdmitted == false && Drop(waiting, Rejection.AskerEnded);
         }
-        if (known.IsPortClosed && waiting.Lane != LaneIds.Control && known.Link!.Connection.AllQueuedBytes >= local.Limits.ForClosedPorts)
+        var isLimited = known.IsPortClosed && waiting.Lane != LaneIds.Control;
+        if (isLimited && known.Link!.Connection.AllQueuedBytes >= local.Limits.ForClosedPorts)
             return false;
         try
         {

@@ -6,8 +6,8 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Limits the memory of the messages for one peer. The limit covers the send queues, too, but only those outside are counted here.
-/// System messages are only counted, by the sender's turn. Thread-safe.
+/// Limits the memory of the messages for one peer. The limit covers the send queues, too, but only those outside are counted
+/// here. System messages are only counted, by the sender's turn. Thread-safe.
 /// </summary>
 internal sealed class WaitingMessages(
     LocalNode local, KnownPeer peer, WaitingMemory memory, StoredMessages stored, DeadLetterLog deadLetters)
@@ -41,7 +41,7 @@ internal sealed class WaitingMessages(
         }
     }
 
-    private long Limit => local.Settings.OverflowQueue;
+    private long Limit { get; } = local.Settings.OverflowQueue;
 
     /// <summary>For a message that isn't sent, because an allocation has failed.</summary>
     public static Rejection NoMemory(Exception cause) => new(UnsentReason.QueueFull, "this process has run out of memory", cause);

@@ -12,9 +12,9 @@ namespace ActorUdp.Endpoints;
 /// </para>
 /// <para><b>What it owns:</b> the connection, with the parts of messages that have arrived.</para>
 /// <para>
-/// <b>What a restart keeps:</b> the arguments of the constructor, so no message is lost or repeated. A datagram that wasn't stored
-/// isn't acknowledged, and a message that wasn't taken is passed on again. <see cref="EndpointActor"/> says when the actor gives up
-/// instead. It then reports the messages that it has, and the peer gets a Reset, and dials again.
+/// <b>What a restart keeps:</b> the arguments of the constructor, so no message is lost or repeated. A datagram that wasn't
+/// stored isn't acknowledged, and a message that wasn't taken is passed on again. <see cref="EndpointActor"/> says when the actor
+/// gives up instead. It then reports the messages that it has, and the peer gets a Reset, and dials again.
 /// </para>
 /// </remarks>
 internal sealed class PeerReceiver(

@@ -8,7 +8,9 @@ internal interface IAkkaReceiver
     /// <summary>A message has arrived. Its bytes are valid only during the call. After an exception, it isn't taken.</summary>
     void OnMessage(in InboundMessage message);
 
-    /// <summary>Takes the messages that are behind the last one in the receive buffer. After an exception, none is taken.</summary>
+    /// <summary>
+    /// Takes the messages that are behind the last one in the receive buffer. After an exception, none is taken.
+    /// </summary>
     void TakeFollowing(int lane);
 
     /// <summary>The turn has processed all received datagrams, so their messages can be passed on together.</summary>

@@ -6,8 +6,8 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Endpoints;
 
 /// <summary>
-/// Clock, network, platform, heap and random numbers of a transport. The default is the machine's; tests attach another one before
-/// the transport starts. Immutable and thread-safe.
+/// Clock, network, platform, heap and random numbers of a transport. The default is the machine's; tests attach another one
+/// before the transport starts. Immutable and thread-safe.
 /// </summary>
 internal sealed record TransportEnvironment
 {

@@ -305,7 +305,9 @@ internal sealed class OutboundLink : EndpointLink
             Events.Publish(happened, refusal: null);
     }
 
-    /// <summary>Replaces a connection whose state may be inconsistent. The sender actor has reported its unacknowledged messages.</summary>
+    /// <summary>
+    /// Replaces a connection whose state may be inconsistent. The sender actor has reported its unacknowledged messages.
+    /// </summary>
     public void ReplaceConnection()
     {
         var old = Connection;
