@@ -67,10 +67,15 @@ internal sealed class GrowthVerb : IBenchReport
         var report = new GrowthVerb();
         foreach (var operation in operations)
         {
-            // The larger number comes first. Otherwise, compiling would make the smaller one look expensive.
-            var many = await MeasureAsync(operation, Factor * operation.Items, session);
-            var few = await MeasureAsync(operation, operation.Items, session);
-            report._rows.Add(new(operation, few, many));
+            // They take turns, so that compiling and the machine's load affect both.
+            List<Cost> few = [];
+            List<Cost> many = [];
+            for (var run = 0; run < session.Options.Runs; run++)
+            {
+                many.Add(await MeasureAsync(operation, Factor * operation.Items, session));
+                few.Add(await MeasureAsync(operation, operation.Items, session));
+            }
+            report._rows.Add(new(operation, LowestOf(few), LowestOf(many)));
             progress.Report(report._rows.Count);
         }
         return report;
@@ -78,15 +83,12 @@ internal sealed class GrowthVerb : IBenchReport
 
     private static async Task<Cost> MeasureAsync(Operation operation, int items, BenchSession session)
     {
-        List<Cost> costs = [];
-        for (var run = 0; run < session.Options.Runs; run++)
-        {
-            await using var meter = new Meter(session.Cancelled);
-            await operation.RunAsync(meter, items);
-            costs.Add(meter.Cost);
-        }
-        return new(costs.Min(cost => cost.Milliseconds), costs.Min(cost => cost.Bytes));
+        await using var meter = new Meter(session.Cancelled);
+        await operation.RunAsync(meter, items);
+        return meter.Cost;
     }
+
+    private static Cost LowestOf(List<Cost> costs) => new(costs.Min(cost => cost.Milliseconds), costs.Min(cost => cost.Bytes));
 
     private sealed record Row(Operation Operation, Cost Few, Cost Many)
     {
