@@ -146,7 +146,7 @@ internal sealed class ClaimRouter(
 
     /// <summary>Whether the dial is likely to succeed late.</summary>
     private bool PrefersAddress(Claimant claimant) =>
-        link.Route.State == RouteState.Settling || claimant.Connection?.Path.IsTcp == true || members?.Reserves(link.Peer) == true;
+        link.Route.State == RouteState.Settling || members?.Reserves(link.Peer) == true;
 
     /// <summary>The process that gets the messages that only name the address: the first one, for as long as it is heard.</summary>
     private Claimant? ChooseStandIn(RemotePeer peer, long now)
