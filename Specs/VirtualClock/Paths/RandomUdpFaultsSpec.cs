@@ -11,7 +11,9 @@ public sealed class RandomUdpFaultsSpec
     // 5 and 6: an acknowledgement that couldn't be sent over UDP held back those over TCP.
     // 59 and 68: a datagram that couldn't be sent held back the next Hello, so the handshake counted as moving.
     // 103: after a reset, the answers made Akka dial a caller without an open port.
-    private static readonly int[] _pastFaults = [5, 6, 59, 68, 103];
+    // 9157045: a restarted peer answered Hellos, so TCP wasn't tried although its TLS handshake never arrived.
+    // 9157075: the first answer to a caller without an open port waited 2 s for the dial.
+    private static readonly int[] _pastFaults = [5, 6, 59, 68, 103, 9_157_045, 9_157_075];
 
     public static TheoryData<int> Seeds =>
         [.. Enumerable.Range((int)SpecSeed.Value, Setting("ACTORUDP_PATH_SEEDS", usual: 18)).Union(_pastFaults)];

@@ -214,13 +214,14 @@ internal sealed class AkkaSecondPath(
         if (Link.Route.State == RouteState.Settling || Link.Route.HasAskedOverUdp)
             return false;
 
-        // The process of a connection has shown its certificate, and its answer to a Hello wouldn't show that data arrives.
-        if (Link.Route.IsConnected)
-            return Link.Connection.MayBeReplaced || RefusedAt is not null;
-
-        // The same holds for a handshake that has got stuck after its first answer.
-        if (Link.Connection.State == OutboundState.Proving)
+        // A handshake may get stuck after its first answer, also with the successor of a connected process.
+        var isConnected = Link.Route.IsConnected;
+        if (isConnected ? Link.Connection.MayBeReplaced : Link.Connection.State == OutboundState.Proving)
             return !tls.Node.HasMode && Link.Waits.Unavailable?.Reason != UnavailableReason.Timeout;
+
+        // The process of a connection has shown its certificate, and its answer to a Hello wouldn't show that data arrives.
+        if (isConnected)
+            return RefusedAt is not null;
 
         // With a mode, a failed handshake does no harm. Only an earlier answer over UDP is a reason to ask.
         return !tls.Node.HasMode || Link.Dialing is { AnsweredAt: not null, NeedsTcp: false };
