@@ -253,10 +253,6 @@ internal sealed partial class RandomTalk
     private TimeSpan DueOf(TimeSpan sentAt)
     {
         var limit = Limit;
-
-        // If a client connects over TCP, its first answer waits 2 s for the dial to its address.
-        if (_isCallerHidden && !_talk.Answers.Any(answer => answer.At <= sentAt))
-            limit += S(2);
         var due = sentAt + limit;
         foreach (var outage in _outages.OrderBy(outage => outage.Begins))
         {
