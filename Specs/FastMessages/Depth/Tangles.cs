@@ -48,7 +48,7 @@ internal static class Tangles
     public static object Draw(Random random, int length, int cycles, int shared, bool isProtobuf)
     {
         var kinds = Enumerable.Range(0, random.Next(1, 5)).Select(_ => random.Next(5)).ToArray();
-        var all = Enumerable.Range(0, length).Select(_ => Create(kinds[random.Next(kinds.Length)], isProtobuf)).ToArray();
+        var all = Enumerable.Range(0, length).Select(i => Create(kinds[random.Next(kinds.Length)], i, isProtobuf)).ToArray();
         for (var i = 1; i < length; i++)
             SetNext(all[i - 1], all[i]);
         for (var i = 0; i < cycles + shared; i++)
@@ -91,13 +91,15 @@ internal static class Tangles
         return result.Task;
     }
 
-    private static object Create(int kind, bool isProtobuf) => kind switch
+    private static object Create(int kind, int index, bool isProtobuf) => kind switch
     {
         _ when isProtobuf => kind % 2 == 0 ? new Value { ListValue = new() } : new Value { StructValue = new() },
         0 => new Knot(),
         1 => new List<object?> { null, "text" },
         2 => new object?[] { null, "text" },
-        3 => new Dictionary<string, object?> { ["next"] = null, ["other"] = "text" },
+
+        // Hyperion compares all entries of a message that have the same key with each other.
+        3 => new Dictionary<string, object?> { [$"next {index}"] = null, [$"other {index}"] = "text" },
         _ => new Strand([], [null, "text"]),
     };
 
@@ -132,7 +134,7 @@ internal static class Tangles
                 list[place] = value;
                 break;
             case Dictionary<string, object?> dictionary:
-                dictionary[name] = value;
+                dictionary[dictionary.Keys.ElementAt(place)] = value;
                 break;
             case Value { ListValue: { } list }:
                 list.Values.Add((Value)value);
