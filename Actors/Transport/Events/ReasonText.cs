@@ -113,7 +113,7 @@ internal static class ReasonText
     {
         var cause = rates is { KeepsTcp: false, Tcp: > 0 }
             ? "The link is full, or loses packets: TCP wasn't clearly faster."
-            : "The link is full, or limits UDP: TCP isn't available for a comparison.";
+            : "The link is full, loses packets, or limits UDP: no try of TCP has delivered data.";
         return FormattableString.Invariant(
             $"Messages to {peer} have waited for seconds, while the network has lost {100 * throttle.Loss:0} % of the UDP ")
             + $"datagrams, and carried {OfRate(throttle.Rate)}. {cause}";
