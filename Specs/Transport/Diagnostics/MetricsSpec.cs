@@ -61,7 +61,9 @@ public sealed class MetricsSpec : IDisposable
     [InlineData(2)]
     public async Task At_5_percent_loss_they_report_it_within_a_fifth(int seed)
     {
-        await using var a = Node.Start("a", $"maximum-datagram-size = 1200, {Node.ShortShutdown}");
+        // With TCP's window, this transfer would take half a minute. The fixed one fits into the relay's socket.
+        const string Window = "congestion-control = fixed, fixed-window = 32 KiB";
+        await using var a = Node.Start("a", $"maximum-datagram-size = 1200, {Window}, {Node.ShortShutdown}");
         await using var b = Node.Start("b");
         using var relay = new UdpRelay(b.EndPoint, seed: seed);
         relay.BothWays.Lose(0.05);
