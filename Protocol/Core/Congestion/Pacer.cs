@@ -44,10 +44,10 @@ internal sealed class Pacer(int datagramSize)
     public bool IsEmpty => _isEmpty;
 
     /// <summary>
-    /// Whether the path drops packets, and is so slow that Linux would make no batches for it. A queue in this host drops a batch
-    /// as a whole.
+    /// Whether the path drops packets, and is so slow that Linux's batches would only have two. A queue in this host drops a
+    /// batch as a whole.
     /// </summary>
-    public bool PrefersSingles { get; private set; }
+    public bool PrefersPairs { get; private set; }
 
     /// <summary>When the next burst may start, after <see cref="MaySend"/> returned false.</summary>
     public long NextTime => _isEmpty ? _filledAt + (long)((_burst - _tokens) / _rate) + 1 : _filledAt;
@@ -89,7 +89,7 @@ internal sealed class Pacer(int datagramSize)
         // How much a late wake-up can catch up. With coarse timers, each is late, by up to twice the average.
         var lateness = Math.Max(2 * Quantum * Math.Clamp(speed * speed, 1, 16), 2 * _lateness);
         var capacity = Math.Max(2 * _burst, _rate * lateness);
-        PrefersSingles = isLossy && _rate * LossyCatchUp < CongestionWindow.LeastDatagrams * DatagramSize;
+        PrefersPairs = isLossy && _rate * LossyCatchUp < CongestionWindow.LeastDatagrams * DatagramSize;
         if (isLossy)
         {
             _burst = Math.Max(MinimumBurstDatagrams * (double)DatagramSize, _rate * Quantum / 4);

@@ -80,6 +80,7 @@ internal sealed class SendSession
     private long _burstAt = Deadline.Never;
     private long _burstWindow;
     private (long At, BurstKind Kind) _burst = (Deadline.Never, BurstKind.Single);
+    private int _inBurst;
     private long _pacedUntil = Deadline.Never;
     private bool _isPingRequested;
     private long _askedSince = Deadline.Never;
@@ -425,13 +426,21 @@ internal sealed class SendSession
         if (_loss.ProbesWanted > 0)
             return BurstKind.Single;
         if (now == _burst.At)
-            return _burst.Kind;
+            return ContinueBurst();
 
         // Each datagram restarts the probe timeout, so a steady stream of lost batches causes no probe.
         var isLate = now - UnansweredSince > _loss.ProbeTimeout(0);
-        var kind = isLate ? BurstKind.Single : Batches.Choose(now);
-        _burst = (now, kind == BurstKind.Batch && _pacer.PrefersSingles ? BurstKind.Single : kind);
+        _burst = (now, isLate ? BurstKind.Single : Batches.Choose(now));
+        _inBurst = 1;
         return _burst.Kind;
+    }
+
+    // A single datagram after each pair ends its batch.
+    private BurstKind ContinueBurst()
+    {
+        _inBurst++;
+        var followsPair = _pacer.PrefersPairs && _inBurst % 3 == 0;
+        return _burst.Kind == BurstKind.Batch && followsPair ? BurstKind.Single : _burst.Kind;
     }
 
     /// <returns>Whether the datagram is the last one for now, and asks for an acknowledgement without delay.</returns>
