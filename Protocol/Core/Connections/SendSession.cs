@@ -81,6 +81,7 @@ internal sealed class SendSession
     private long _burstWindow;
     private (long At, BurstKind Kind) _burst = (Deadline.Never, BurstKind.Single);
     private int _inBurst;
+    private long _fullInARow;
     private long _pacedUntil = Deadline.Never;
     private bool _isPingRequested;
     private long _askedSince = Deadline.Never;
@@ -177,6 +178,17 @@ internal sealed class SendSession
     private bool MayBeginBurst => HasWindow(_burstWindow - _datagramSize);
 
     private bool HasReserve => HasWindow(Congestion.Window + ControlReserveDatagrams * _datagramSize);
+
+    // Single requests lose more packets for each byte than a transfer does, and would shrink the window below TCP's. So they
+    // may use the reserve, until they fill as many datagrams in a row.
+    private bool MayUseReserve
+    {
+        get
+        {
+            var hasSingleRequests = _fullInARow < ControlReserveDatagrams && !Congestion.IsTransfer;
+            return hasSingleRequests && Congestion.IsLossy && HasReserve;
+        }
+    }
 
     // The window and the rate don't change within a burst, so the controller is only asked at its beginning.
     private bool MayContinueBurst
@@ -452,6 +464,8 @@ internal sealed class SendSession
             : _lanes.Fill(ref writer, ref packet, mode == Mode.Control);
         if (hasMessages)
             _heartbeat.OnMessage();
+        _fullInARow = writer.Remaining <= Datagram.FullTolerance ? _fullInARow + 1 : 0;
+
         // The last datagram of a flight must be acknowledged soon, because no other follows.
         if (!isProbe && writer.Remaining <= Datagram.FullTolerance)
         {
@@ -572,6 +586,11 @@ internal sealed class SendSession
                     return Mode.Data;
                 _pacedUntil = _pacer.NextTime;
             }
+            if (MayUseReserve)
+            {
+                _pacedUntil = Deadline.Never;
+                return Mode.Data;
+            }
             _loss.OnWindowLimited(now);
             if (_lanes.HasControl && HasReserve)
             {
@@ -582,7 +601,7 @@ internal sealed class SendSession
         else
         {
             Congestion.OnWaiting(false, now);
-            if (!HasWindow(Congestion.Window))
+            if (!HasWindow(Congestion.Window) && !MayUseReserve)
                 Admission = Admission.Control;
         }
 

@@ -23,6 +23,21 @@ public class LimitedPathSpec
         Assert.InRange(flow.Latencies.Max(), 0, SharedPath.Ms((rtt / 2.0) + 1));
     }
 
+    [Theory]
+    [InlineData(25, 1_600)]
+    [InlineData(50, 800)]
+    public void Requests_alone_build_no_backlog_on_a_long_path_that_loses_one_percent(int rtt, int perSecond)
+    {
+        var flow = _trial.Link(1e6, rtt).With(path => path.Loss = LossModel.Random(0.01)).AddOwn();
+        flow.Wanted = 0;
+        flow.AskInterval = SharedPath.Ms(1000.0 / perSecond);
+
+        _trial.Path.Run(20);
+
+        var p99 = flow.Latencies.Order().ElementAt(flow.Latencies.Count * 99 / 100);
+        Assert.InRange(p99, 0, SharedPath.Ms(4 + (3 * rtt)));
+    }
+
     [Fact]
     [Trait("Category", "Slow")]
     public void A_slow_policer_is_reported_until_it_has_gone()
