@@ -1,11 +1,15 @@
 using System.Collections;
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Http.Headers;
 using System.Net.Mail;
+using System.Security.Claims;
 using System.Text;
 using Akka.Util;
 using static ActorUdp.Specs.Remote.Json.LostValues;
 using static ActorUdp.Specs.Remote.Json.MembersWithoutSettersSpec;
+using Claim = System.Security.Claims.Claim;
+using Cookie = System.Net.Cookie;
 
 namespace ActorUdp.Specs.Remote.Json;
 
@@ -32,11 +36,54 @@ public sealed class UncreatableValuesSpec(DefaultFormatSpec.Shared shared) : Cop
     [Fact]
     public void Classes_with_several_public_constructors_arrive()
     {
-        var claim = new System.Security.Claims.Claim("role", "admin", "text", "shop") { Properties = { ["a"] = "b" } };
+        var claim = new Claim("role", "admin", "text", "shop") { Properties = { ["a"] = "b" } };
 
         CheckValue(claim, copy => Assert.Equal(("admin", "shop", "b"), (copy.Value, copy.Issuer, copy.Properties["a"])));
         CheckValue(new MailAddress("a@example.com", "Ann"), copy => Assert.Equal("\"Ann\" <a@example.com>", $"{copy}"));
         CheckValue(new DnsEndPoint("example.com", 80), copy => Assert.Equal(new DnsEndPoint("example.com", 80), copy));
+    }
+
+    [Fact]
+    public void An_identity_arrives_with_its_claims()
+    {
+        var group = new Claim("group", "admin", "text", "shop", "head office") { Properties = { ["a"] = "b" } };
+        var identity = new ClaimsIdentity([new("login", "ann"), group], "cookie", "login", "group") { Actor = new("robot") };
+
+        Check(new One<ClaimsIdentity>(identity), message =>
+        {
+            var copy = message.Value;
+            var claim = copy.FindFirst("group")!;
+            Assert.Equal(("ann", "cookie", "robot"), (copy.Name, copy.AuthenticationType, copy.Actor!.AuthenticationType));
+            Assert.Equal(("shop", "head office", "b"), (claim.Issuer, claim.OriginalIssuer, claim.Properties["a"]));
+            Assert.Same(copy, claim.Subject);
+        });
+    }
+
+    [Fact]
+    public void Collections_behind_the_getters_of_DotNet_are_filled() => Check(
+        new One<CacheControlHeaderValue>(new() { NoCacheHeaders = { "a" } }),
+        copy => Assert.Equal(["a"], copy.Value.NoCacheHeaders));
+
+    [Fact]
+    public void Other_state_behind_the_getters_of_DotNet_is_refused()
+    {
+        var staff = new Staff();
+        staff.AddClaim(new("group", "admin"));
+        var cookies = new CookieContainer();
+        cookies.Add(new Cookie("a", "b", "/", "example.com"));
+
+        CheckRefused(new One<CookieContainer>(cookies), "CookieContainer.Count");
+        CheckRefused(new One<object>(staff), "Staff.Claims");
+    }
+
+    [Fact]
+    public void Getters_of_DotNet_that_follow_from_other_members_cost_no_message()
+    {
+        var address = new UriBuilder("https://ann@example.com:8443/a?b#c");
+
+        CheckValue(address, copy => Assert.Equal(address.Uri, copy.Uri));
+        CheckValue(new UriBuilder(), copy => Assert.Equal("localhost", copy.Host));
+        CheckValue(new Cookie("a", "b"), copy => Assert.Equal("a=b", $"{copy}"));
     }
 
     [Fact]
@@ -131,6 +178,8 @@ public sealed class UncreatableValuesSpec(DefaultFormatSpec.Shared shared) : Cop
         Check(new One<T>(value), copy => check(copy.Value));
         Check(new One<object>(value), copy => check((T)copy.Value));
     }
+
+    public sealed class Staff : ClaimsIdentity;
 
     public sealed class UsualException : Exception
     {

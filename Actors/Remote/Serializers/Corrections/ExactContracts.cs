@@ -198,12 +198,14 @@ internal sealed class ExactContracts(IContractResolver originals, ExactReader re
 
             // Only these members show whether we have chosen a constructor that restores the object.
             var isChecked = member is { Role: MemberRole.Computed, IsComputedAnew: false } && shape.Hidden is not null;
-            if (member.Role is MemberRole.Stored or MemberRole.Filled || isChecked)
+            if (member.Role is MemberRole.Stored or MemberRole.Filled || member.MayShowPrivateState || isChecked)
                 RestoredMember.Apply(property, member, reader);
             else if (member.Role == MemberRole.Computed)
                 property.Ignored = true;
             else if (member.Contract.Writable)
                 property.ValueProvider = reader.SetterOf(member);
+            if (member.MayShowPrivateState)
+                LateMember.Apply(property, contract);
             if (member.CanBeSet)
                 Add(contract, ZeroNameOf(member), typeof(ZeroMember), new ZeroMember(member));
         }

@@ -356,7 +356,8 @@ internal sealed class LossFinder
         {
             // Akka's reader would fail if it can't create the value, and repeat the items of a collection.
             _needsExactReader |= member.IsReadForConstructor && JsonHeads.Of(json, "$type"u8) is not null;
-            return;
+            if (!member.MayShowPrivateState)
+                return;
         }
         _needsExactReader |= member.NeedsExactReader;
         if (member.IsExactIfWritten)

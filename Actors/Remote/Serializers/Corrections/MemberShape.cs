@@ -71,6 +71,7 @@ internal sealed class MemberShape
         var isOfDotNet = member is null || PlainCode.IsOfDotNet(member.DeclaringType!);
         var sources = isOfDotNet || Field is not null ? [] : FieldUse.SourcesOf(member);
         IsComputedAnew = Role == MemberRole.Computed && !isOfDotNet && !sources.Any(IsFixedAndPrivate);
+        MayShowPrivateState = Role == MemberRole.Computed && member is not null && IsDataOfDotNet(member);
 
         // Akka's messages are made for Akka's reader.
         if (ActorInternals.IsOfAkka(owner.UnderlyingType))
@@ -126,8 +127,11 @@ internal sealed class MemberShape
     /// </summary>
     public bool IsComputedAnew { get; }
 
+    /// <summary>Whether this is a getter of a class of .NET. The receiver checks that its object has the same value.</summary>
+    public bool MayShowPrivateState { get; }
+
     /// <summary>Whether only the exact reader gives the member the value that Akka's text has.</summary>
-    public bool NeedsExactReader => MayBeChanged || Role is MemberRole.Stored or MemberRole.Filled;
+    public bool NeedsExactReader => MayBeChanged || MayShowPrivateState || Role is MemberRole.Stored or MemberRole.Filled;
 
     public bool IsIn(FieldInfo field) => Field?.HasSameMetadataDefinitionAs(field) == true;
 
@@ -230,6 +234,20 @@ internal sealed class MemberShape
             return null;
         var members = type.GetMember(name, MemberTypes.Property | MemberTypes.Field, ObjectShape.Own);
         return members.FirstOrDefault() ?? MemberOf(type.BaseType, name);
+    }
+
+    private bool IsDataOfDotNet(MemberInfo member)
+    {
+        var type = member.DeclaringType!;
+        if (type.IsValueType || type.IsAssignableTo(typeof(Exception)) || !PlainCode.IsOfDotNet(type))
+            return false;
+
+        // Such getters tell when the object was created, or return a resource of this process.
+        if (Declared == typeof(DateTime) || Declared.IsAssignableTo(typeof(IDisposable)))
+            return false;
+
+        // An object that takes no value at all is a tool, such as a lock or a stopwatch.
+        return IsReadForConstructor || StandIns.Of(type) is not null || _owner.Properties.Any(other => other.Writable);
     }
 
     // The argument for a member that a message doesn't mention is zero.

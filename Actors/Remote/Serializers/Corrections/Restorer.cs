@@ -29,7 +29,7 @@ internal readonly struct Restorer(ExactReader reader, object target, Constructor
             TryFillItems(current, value);
             return;
         }
-        if (Stays(current, value))
+        if (Stays(current, value) || (member.MayShowPrivateState && Equals(current, value)))
             return;
         if (member.Role == MemberRole.Computed)
         {

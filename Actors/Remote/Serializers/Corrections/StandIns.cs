@@ -5,6 +5,7 @@ using System.Collections.Immutable;
 using System.Collections.Specialized;
 using System.Diagnostics;
 using System.Globalization;
+using System.Security.Claims;
 using System.Text;
 using System.Text.Json;
 using Akka.Util;
@@ -47,6 +48,8 @@ internal static class StandIns
             return Define((AkkaBytes bytes) => bytes.ToArray(), bytes => AkkaBytes.FromBytes(bytes));
         if (own == typeof(ProtobufBytes))
             return Define((ProtobufBytes bytes) => bytes.ToByteArray(), bytes => ProtobufBytes.CopyFrom(bytes));
+        if (own == typeof(ClaimsIdentity))
+            return Define<ClaimsIdentity, ClaimsContent>(ClaimsContent.Of, content => content.ToIdentity());
         if (own.IsSubclassOf(typeof(Encoding)) && PlainCode.IsOfDotNet(own))
             return Define<Encoding, (int, bool, string?, string?)>(Describe, EncodingOf);
         if (own.IsSubclassOf(typeof(StringComparer)) && PlainCode.IsOfDotNet(own))
