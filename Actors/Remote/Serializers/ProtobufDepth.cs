@@ -16,23 +16,13 @@ internal static class ProtobufDepth
 
     private static readonly ConcurrentDictionary<Type, FieldDescriptor[]> _fields = new();
 
-    // Messages of one type often follow each other.
-    [ThreadStatic]
-    private static Type? _lastWithoutFields;
+    /// <summary>Whether messages of this type can have any depth.</summary>
+    public static bool MayNest(IMessage message) => FieldsOf(message) is not [];
 
     /// <param name="message">The message.</param>
     /// <param name="maximumSize"><c>actor-udp.maximum-message-size</c>.</param>
     public static MessageLimitException? FindExcess(IMessage message, int maximumSize)
     {
-        var type = message.GetType();
-        if (type == _lastWithoutFields)
-            return null;
-        if (FieldsOf(message) is [])
-        {
-            _lastWithoutFields = type;
-            return null;
-        }
-
         // Each inner message has a tag and a length.
         var parts = MessageLimitException.LongestWritten(maximumSize) / 2;
         if (Fits(message, depth: 0, ref parts))

@@ -25,6 +25,9 @@ internal static class MessageLimits
     private const int MaximumPath = 131_072;
     private const int MaximumParents = 1_000;
 
+    // Types whose messages need no check, at an index that follows from their handle. Casts to interfaces would take longer.
+    private static readonly Type?[] _flatTypes = new Type?[256];
+
     // A node uses few types of envelopes.
     private static Type? _lastOfAkka;
 
@@ -39,22 +42,8 @@ internal static class MessageLimits
     }
 
     /// <summary>Checks a message before any code has followed it.</summary>
-    public static MessageLimitException? FindExcessToSend(object message, LocalNode local)
-    {
-        // Most messages end here.
-        if (message is not (IWrappedMessage or IMessage or Status))
-            return null;
-        if (FindExcess(message, out var content) is { } excess)
-            return excess;
-        if (content is not IMessage protobuf)
-            return null;
-        var ofProtobuf = ProtobufDepth.FindExcess(protobuf, (int)local.Settings.MaximumMessageSize);
-
-        // A serializer of the application may have other limits.
-        return ofProtobuf is not null && local.System.Serialization.FindSerializerFor(content) is ProtobufSerializer
-            ? ofProtobuf
-            : null;
-    }
+    public static MessageLimitException? FindExcessToSend(object message, LocalNode local) =>
+        IsKnownAsFlat(message) ? null : Examine(message, local);
 
     /// <summary>Checks Akka's envelopes around a message.</summary>
     /// <param name="message">The message.</param>
@@ -89,6 +78,32 @@ internal static class MessageLimits
         if (path.AsSpan().Count("/..") > MaximumParents)
             throw new MessageLimitException(MaximumParents, "elements '..' in the path of an actor");
         return path;
+    }
+
+    private static bool IsKnownAsFlat(object message) => ReferenceEquals(_flatTypes[IndexOf(message)], message.GetType());
+
+    private static byte IndexOf(object message) => (byte)(message.GetType().TypeHandle.Value >> 3);
+
+    private static MessageLimitException? Examine(object message, LocalNode local)
+    {
+        var content = message;
+        if (message is IWrappedMessage or Status && FindExcess(message, out content) is { } excess)
+            return excess;
+        if (IsKnownAsFlat(content))
+            return null;
+        if (content is IMessage protobuf && ProtobufDepth.MayNest(protobuf))
+            return ExamineProtobuf(protobuf, local);
+        if (content is not (IWrappedMessage or Status))
+            _flatTypes[IndexOf(content)] = content.GetType();
+        return null;
+    }
+
+    private static MessageLimitException? ExamineProtobuf(IMessage protobuf, LocalNode local)
+    {
+        var excess = ProtobufDepth.FindExcess(protobuf, (int)local.Settings.MaximumMessageSize);
+
+        // A serializer of the application may have other limits.
+        return excess is not null && local.System.Serialization.FindSerializerFor(protobuf) is ProtobufSerializer ? excess : null;
     }
 
     private static MessageLimitException? FindExcess(SelectionPathElement[] selection, int maximum)
