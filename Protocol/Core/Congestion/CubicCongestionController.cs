@@ -30,6 +30,15 @@ internal sealed class CubicCongestionController : ICongestionController
     /// <summary>A path counts as lossy for so long after a congestion event. CUBIC usually has the next one sooner.</summary>
     private const long LossMemory = 10 * MonotonicNanos.PerSecond;
 
+    /// <summary>
+    /// The window of single requests on a lossy path. A repair releases the requests of a round trip at once, or of two if it is
+    /// lost, too. So their answers need three times the usual window.
+    /// </summary>
+    private const int RequestWindow = 3 * CongestionWindow.InitialDatagrams;
+
+    /// <summary>So many full datagrams in a row end that window. Fewer are what a dial or a pause leaves behind.</summary>
+    private const int MostCredit = 256;
+
     private readonly HyStart _hyStart = new();
     private readonly RetransmissionTimeout _timeout = new();
     private readonly PeerSocketLimit _socket;
@@ -50,6 +59,9 @@ internal sealed class CubicCongestionController : ICongestionController
     // A recovery ends when a packet arrives that was sent later.
     private long _recoversAfter;
     private bool _owesReduction;
+
+    // The datagrams that weren't full, less those that were.
+    private int _credit = MostCredit;
 
     /// <param name="settings">Limit the window, and say whether the queue has a bound.</param>
     /// <param name="datagramSize">The size of a full datagram.</param>
@@ -81,8 +93,19 @@ internal sealed class CubicCongestionController : ICongestionController
 
     public bool IsInSlowStart => _cubic.IsInSlowStart;
 
-    // A flow that doesn't fill its window may send as much as a new connection, once its losses are repaired.
-    private double Least => IsTransfer || _cubic.IsRecovering ? 1 : CongestionWindow.InitialDatagrams;
+    private double Least
+    {
+        get
+        {
+            // Single requests lose more packets for each byte than a transfer does. That would shrink their window, until they
+            // queue up and become a transfer.
+            if (_credit > 0 && IsLossy && !_timeout.HasExpired)
+                return RequestWindow;
+
+            // A flow that doesn't fill its window may send as much as a new connection, once its losses are repaired.
+            return IsTransfer || _cubic.IsRecovering ? 1 : CongestionWindow.InitialDatagrams;
+        }
+    }
 
     private double Allowance => Math.Max(_cubic.Size, Least) * _size;
 
@@ -111,6 +134,8 @@ internal sealed class CubicCongestionController : ICongestionController
     }
 
     public void OnWaiting(bool isWaiting, long now) => _timeout.OnWaiting(isWaiting, now);
+
+    public void OnData(bool isFull) => _credit = Math.Clamp(_credit + (isFull ? -1 : 1), 0, MostCredit);
 
     public bool OnProbeTimeout(long now) => _timeout.OnProbeTimeout(_cubic.IsRecovering, now);
 

@@ -81,7 +81,6 @@ internal sealed class SendSession
     private long _burstWindow;
     private (long At, BurstKind Kind) _burst = (Deadline.Never, BurstKind.Single);
     private int _inBurst;
-    private long _fullInARow;
     private long _pacedUntil = Deadline.Never;
     private bool _isPingRequested;
     private long _askedSince = Deadline.Never;
@@ -178,17 +177,6 @@ internal sealed class SendSession
     private bool MayBeginBurst => HasWindow(_burstWindow - _datagramSize);
 
     private bool HasReserve => HasWindow(Congestion.Window + ControlReserveDatagrams * _datagramSize);
-
-    // Single requests lose more packets for each byte than a transfer does, and would shrink the window below TCP's. So they
-    // may use the reserve, until they fill as many datagrams in a row.
-    private bool MayUseReserve
-    {
-        get
-        {
-            var hasSingleRequests = _fullInARow < ControlReserveDatagrams && !Congestion.IsTransfer;
-            return hasSingleRequests && Congestion.IsLossy && HasReserve;
-        }
-    }
 
     // The window and the rate don't change within a burst, so the controller is only asked at its beginning.
     private bool MayContinueBurst
@@ -462,12 +450,14 @@ internal sealed class SendSession
         var hasMessages = mode == Mode.Light
             ? _lanes.FillLight(ref writer, ref packet)
             : _lanes.Fill(ref writer, ref packet, mode == Mode.Control);
+        var isFull = writer.Remaining <= Datagram.FullTolerance;
         if (hasMessages)
             _heartbeat.OnMessage();
-        _fullInARow = writer.Remaining <= Datagram.FullTolerance ? _fullInARow + 1 : 0;
+        if (packet.RangeCount > 0)
+            Congestion.OnData(isFull);
 
         // The last datagram of a flight must be acknowledged soon, because no other follows.
-        if (!isProbe && writer.Remaining <= Datagram.FullTolerance)
+        if (!isProbe && isFull)
         {
             writer.AckThreshold = _ackThreshold;
             _patience.OnFull();
@@ -476,7 +466,7 @@ internal sealed class SendSession
         {
             AllowDelay(ref writer, patience);
         }
-        var endsData = !isProbe && packet.RangeCount > 0 && writer.Remaining > Datagram.FullTolerance;
+        var endsData = !isProbe && packet.RangeCount > 0 && !isFull;
         return endsData && _loss.ShouldWatchTail(packet.SentAt) && writer.TryPing();
     }
 
@@ -586,11 +576,6 @@ internal sealed class SendSession
                     return Mode.Data;
                 _pacedUntil = _pacer.NextTime;
             }
-            if (MayUseReserve)
-            {
-                _pacedUntil = Deadline.Never;
-                return Mode.Data;
-            }
             _loss.OnWindowLimited(now);
             if (_lanes.HasControl && HasReserve)
             {
@@ -601,7 +586,7 @@ internal sealed class SendSession
         else
         {
             Congestion.OnWaiting(false, now);
-            if (!HasWindow(Congestion.Window) && !MayUseReserve)
+            if (!HasWindow(Congestion.Window))
                 Admission = Admission.Control;
         }
 
