@@ -252,6 +252,8 @@ internal sealed class PeerDialing(PeerRoute route, ISecondPath second, bool isNa
 
     private void Choose(OutboundConnection connection, MonotonicNanos now)
     {
+        if (second.IsOpen)
+            Choice.OnOpen();
         var isAnswered = route.IsWell(now) || Choice.HasJustBegun(now.Value);
         var hasClosed = Choice.UsesTcp && !second.IsOpen;
         if (route.State != RouteState.Udp || !isAnswered || hasClosed)

@@ -121,6 +121,13 @@ internal sealed class PathChoice
         return true;
     }
 
+    /// <summary>TCP is open. Only attempts that fail in a row get rarer.</summary>
+    public void OnOpen()
+    {
+        _openWait = new();
+        _opensAt = long.MinValue;
+    }
+
     /// <summary>An answer is overdue, or TCP has closed. Data uses UDP from now on, and this period says nothing.</summary>
     public void Interrupt(long now)
     {
@@ -198,7 +205,6 @@ internal sealed class PathChoice
     {
         _hasWon = true;
         _wins++;
-        _openWait = new();
 
         // One comparison can be chance.
         if (_wins < 2 && !_isCostly)

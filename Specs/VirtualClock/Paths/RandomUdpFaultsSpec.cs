@@ -13,7 +13,8 @@ public sealed class RandomUdpFaultsSpec
     // 103: after a reset, the answers made Akka dial a caller without an open port.
     // 9157045: a restarted peer answered Hellos, so TCP wasn't tried although its TLS handshake never arrived.
     // 9157075: the first answer to a caller without an open port waited 2 s for the dial.
-    private static readonly int[] _pastFaults = [5, 6, 59, 68, 103, 9_157_045, 9_157_075];
+    // 8157044: attempts to open TCP got rarer, although each had succeeded.
+    private static readonly int[] _pastFaults = [5, 6, 59, 68, 103, 9_157_045, 9_157_075, 8_157_044];
 
     public static TheoryData<int> Seeds =>
         [.. Enumerable.Range((int)SpecSeed.Value, Setting("ACTORUDP_PATH_SEEDS", usual: 18)).Union(_pastFaults)];
