@@ -30,6 +30,7 @@ internal sealed class HyperionLevels
     private const string Factory = "Hyperion.SerializerFactories.ValueSerializerFactory";
     private const string OfObjects = "Hyperion.ValueSerializers.ObjectSerializer";
 
+    private static readonly ConditionalWeakTable<Type, FieldInfo> _objectsOfSessions = [];
     private static readonly Lock _building = new();
     private static readonly ConditionalWeakTable<object, object> _guarded = [];
     private static readonly ConditionalWeakTable<Type, Type> _factories = [];
@@ -54,6 +55,7 @@ internal sealed class HyperionLevels
         AkkaEntry.Member(Core, "_deserializers", Package),
         AkkaEntry.Member(Core, "GetCustomDeserializer", Package),
         AkkaEntry.Member("Hyperion.SerializerOptions", "ValueSerializerFactories", Package),
+        AkkaEntry.Member("Hyperion.SerializerSession", "_objects", Package),
         AkkaEntry.Member(OfObjects, "_reader", Package),
         AkkaEntry.Member(OfObjects, "_writer", Package),
         AkkaEntry.Member(OfObjects, "_isInitialized", Package),
@@ -74,6 +76,14 @@ internal sealed class HyperionLevels
             if (_guarded.TryAdd(hyperion, guard))
                 new HyperionLevels(hyperion, guard).Install();
         }
+    }
+
+    /// <summary>Chooses how a session that is about to write finds the objects that it has written already.</summary>
+    public static void CompareObjects(object session, IEqualityComparer<object> comparer)
+    {
+        var field = _objectsOfSessions.GetValue(session.GetType(), static type => type.GetField("_objects", AkkaEntry.Any)!);
+        if (field.GetValue(session) is Dictionary<object, int> { Count: 0 })
+            field.SetValue(session, new Dictionary<object, int>(comparer));
     }
 
     private static FieldInfo FieldOf(object owner, string name) => owner.GetType().GetField(name, AkkaEntry.Any)!;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 
 namespace ActorUdp.Remote.Serializers;
@@ -33,6 +34,8 @@ internal sealed class HyperionDepth(ExtendedActorSystem system, int maximumSize)
     {
         if (stream.Position > MessageLimitException.LongestWritten(maximumSize) && AkkaJsonSerializer.Outgoing is not null)
             throw MessageLimitException.TooLarge(maximumSize);
+        if (_depth == 0 && AkkaJsonSerializer.Outgoing is not null)
+            HyperionLevels.CompareObjects(session, SameObjects.Instance);
         Enter(new Writing(writer, stream, value, session));
     }
 
@@ -83,6 +86,24 @@ internal sealed class HyperionDepth(ExtendedActorSystem system, int maximumSize)
     private interface IStep
     {
         object? Run();
+    }
+
+    /// <summary>
+    /// Hyperion writes equal objects once. The hash code of a record would follow a whole chain, or a cycle without an end. So
+    /// only flat objects are compared by their values.
+    /// </summary>
+    private sealed class SameObjects : IEqualityComparer<object>
+    {
+        public static readonly SameObjects Instance = new();
+
+        private readonly ConcurrentDictionary<Type, bool> _isFlat = new();
+
+        public new bool Equals(object? x, object? y) =>
+            ReferenceEquals(x, y) || (x is not null && x.GetType() == y?.GetType() && IsFlat(x) && x.Equals(y));
+
+        public int GetHashCode(object obj) => IsFlat(obj) ? obj.GetHashCode() : RuntimeHelpers.GetHashCode(obj);
+
+        private bool IsFlat(object value) => _isFlat.GetOrAdd(value.GetType(), PlainCode.HasPlainEquality);
     }
 
     private readonly struct Reading(Func<Stream, object, object?> reader, Stream stream, object session) : IStep

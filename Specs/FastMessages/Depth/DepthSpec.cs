@@ -47,6 +47,20 @@ public sealed class DepthSpec
     }
 
     [Theory]
+    [InlineData(Format.Json)]
+    [InlineData(Format.Hyperion)]
+    [InlineData(Format.AkkasHyperion)]
+    public async Task A_cycle_of_records_arrives(Format format)
+    {
+        await using var pair = new FormatPair(format);
+        var first = new Pearl();
+        first.Next = new Pearl { Next = new Pearl { Next = first } };
+        var message = new Tangle { Content = first };
+
+        Assert.True(Tangles.AreAlike(message, await pair.Send(message)));
+    }
+
+    [Theory]
     [InlineData(Format.Json, 60, 64, "64")]
     [InlineData(Format.Json, 60, 200_000, "1,000")]
     [InlineData(Format.Fast, 490, 200_000, "1,000")]

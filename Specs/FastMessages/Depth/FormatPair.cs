@@ -63,7 +63,8 @@ internal sealed class FormatPair : IAsyncDisposable
         Format.AkkasHyperion => Binding(Akkas),
         Format.Hyperion => $"""
             {Binding("ActorUdp.Hyperion.AllowListHyperionSerializer, ActorUdp.Hyperion")}
-            akka.actor.serialization-settings.hyperion.allowed-types = [{NameOf<Tangle>()}, {NameOf<Knot>()}, {NameOf<Strand>()}]
+            akka.actor.serialization-settings.hyperion.allowed-types = [
+              {NameOf<Tangle>()}, {NameOf<Knot>()}, {NameOf<Pearl>()}, {NameOf<Strand>()}]
             """,
         _ => "",
     };

@@ -4,7 +4,7 @@ using Akka.Serialization;
 
 namespace ActorUdp.Specs.FastMessages.Depth;
 
-/// <summary>Draws nesting, cycles and shared references through classes, structs, lists, arrays and dictionaries.</summary>
+/// <summary>Draws nesting, cycles and shared references through classes, records, structs, lists, arrays and dictionaries.</summary>
 [Trait("Category", "Slow")]
 public sealed class RandomDepthSpec
 {
@@ -34,8 +34,8 @@ public sealed class RandomDepthSpec
             var cycles = random.Next(3) == 0 ? random.Next(1, 3) : 0;
             var message = Tangles.Draw(random, length, cycles, shared: random.Next(4), format == Format.Protobuf);
 
-            // A cycle in a message of Protobuf would end the process.
-            var isSafe = length <= Safe && (cycles == 0 || format != Format.Protobuf);
+            // With Akka's serializer, such a cycle would end the process.
+            var isSafe = length <= Safe && (cycles == 0 || (format != Format.Protobuf && !Tangles.HasCycleOfRecords(message)));
             var byAkka = isSafe ? Copy(akkas, message) : null;
             var mustArrive = Tangles.AreAlike(message, byAkka) || (cycles == 0 && Levels * (length + 1) <= limit);
             var outcome = await pair.Send(random.Next(3) == 0 ? new ActorSelectionMessage(message, []) : message);

@@ -16,6 +16,14 @@ public sealed class Knot
     public object? Other { get; set; }
 }
 
+/// <summary>Its hash code and its equality follow its members.</summary>
+public sealed record Pearl
+{
+    public object? Next { get; set; }
+
+    public object? Other { get; set; }
+}
+
 /// <summary>A struct that contains itself without a class of the application, or a member of an open type.</summary>
 public record struct Strand(List<Strand>? Strands, object?[]? Others);
 
@@ -47,8 +55,8 @@ internal static class Tangles
     /// <param name="isProtobuf">Whether the containers are those of Protobuf.</param>
     public static object Draw(Random random, int length, int cycles, int shared, bool isProtobuf)
     {
-        var kinds = Enumerable.Range(0, random.Next(1, 5)).Select(_ => random.Next(5)).ToArray();
-        var all = Enumerable.Range(0, length).Select(i => Create(kinds[random.Next(kinds.Length)], i, isProtobuf)).ToArray();
+        var kinds = Enumerable.Range(0, random.Next(1, 5)).Select(_ => random.Next(6)).ToArray();
+        var all = Enumerable.Range(0, length).Select(_ => Create(kinds[random.Next(kinds.Length)], isProtobuf)).ToArray();
         for (var i = 1; i < length; i++)
             SetNext(all[i - 1], all[i]);
         for (var i = 0; i < cycles + shared; i++)
@@ -83,6 +91,26 @@ internal static class Tangles
         return true;
     }
 
+    /// <summary>Whether a cycle only passes records. Akka's serializers would follow it without an end.</summary>
+    public static bool HasCycleOfRecords(object message)
+    {
+        HashSet<object?> seen = new(ReferenceEqualityComparer.Instance);
+        Stack<object?> open = new([message]);
+        while (open.TryPop(out var next))
+        {
+            foreach (var part in PartsOf(next).Where(seen.Add))
+                open.Push(part);
+        }
+
+        // What remains when the records that lead to no other one are removed, again and again.
+        seen.RemoveWhere(part => part is not Pearl);
+        int removed;
+        do
+            removed = seen.RemoveWhere(pearl => !PartsOf(pearl).Any(seen.Contains));
+        while (removed > 0);
+        return seen.Count > 0;
+    }
+
     /// <summary>Runs one of Akka's serializers, which has no limit.</summary>
     public static Task<T> OnLargeStack<T>(Func<T> work)
     {
@@ -91,15 +119,14 @@ internal static class Tangles
         return result.Task;
     }
 
-    private static object Create(int kind, int index, bool isProtobuf) => kind switch
+    private static object Create(int kind, bool isProtobuf) => kind switch
     {
         _ when isProtobuf => kind % 2 == 0 ? new Value { ListValue = new() } : new Value { StructValue = new() },
         0 => new Knot(),
         1 => new List<object?> { null, "text" },
         2 => new object?[] { null, "text" },
-
-        // Hyperion compares all entries of a message that have the same key with each other.
-        3 => new Dictionary<string, object?> { [$"next {index}"] = null, [$"other {index}"] = "text" },
+        3 => new Dictionary<string, object?> { ["next"] = null, ["other"] = "text" },
+        4 => new Pearl(),
         _ => new Strand([], [null, "text"]),
     };
 
@@ -123,6 +150,12 @@ internal static class Tangles
                 break;
             case Knot knot:
                 knot.Other = new[] { knot.Other, value };
+                break;
+            case Pearl pearl when place == 0:
+                pearl.Next = value;
+                break;
+            case Pearl pearl:
+                pearl.Other = value;
                 break;
             case Strand strand when value is Strand other:
                 strand.Strands!.Add(other);
@@ -149,6 +182,7 @@ internal static class Tangles
     {
         Tangle tangle => [tangle.Content],
         Knot knot => [knot.Next, knot.Other],
+        Pearl pearl => [pearl.Next, pearl.Other],
         Strand strand => [strand.Strands, strand.Others],
         System.Collections.IList list => [.. list.Cast<object?>()],
         Dictionary<string, object?> dictionary => [.. dictionary.Values],
