@@ -38,6 +38,25 @@ public class LimitedPathSpec
         Assert.InRange(p99, 0, SharedPath.Ms(4 + (3 * rtt)));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Requests_catch_up_with_what_has_waited_for_the_dial(int seed)
+    {
+        var trial = new Trial(CongestionControl.Bounded, seed);
+        var flow = trial.Link(1e6, 50).With(path => path.Loss = LossModel.Random(0.01)).AddOwn();
+        flow.Wanted = 3;
+        flow.AskInterval = SharedPath.Ms(0.6);
+        trial.Path.Run(3);
+        flow.ResetCounters();
+
+        trial.Path.Run(10);
+
+        var p99 = flow.Latencies.Order().ElementAt(flow.Latencies.Count * 99 / 100);
+        Assert.InRange(p99, 0, SharedPath.Ms(4 + (3 * 50)));
+    }
+
     [Fact]
     [Trait("Category", "Slow")]
     public void A_slow_policer_is_reported_until_it_has_gone()
