@@ -366,7 +366,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         EndAttempt();
 
         // It was found too early, so the next attempt follows as soon as UDP has had its time.
-        if (!isNeeded && Facts.PreparesSecondPath)
+        if (!isNeeded)
             _triedAt = now.Value - AttemptInterval;
         if (!isNeeded || RouteTable.Next(_state, SecondPathFound) is null)
             return SecondPathUse.None;

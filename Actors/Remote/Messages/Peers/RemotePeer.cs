@@ -164,7 +164,7 @@ internal sealed class RemotePeer : KnownPeer
         var known = Snapshot;
         var waits = HasUnserialized || HasWaiting;
         if (!known.IsConnected)
-            return waits && (known.IsPlain || Array.Exists(Dialers, dialer => dialer.LastTurn >= Now - Recently));
+            return waits && (known.IsPlain || Array.Exists(Dialers, dialer => dialer.Connection.HeardAt.Value >= Now - Recently));
         if (known is not { Responds: true, Link: { Connection.State: OutboundState.Established } link })
             return false;
         return includes(link) && (waits || !link.Connection.IsDrained);

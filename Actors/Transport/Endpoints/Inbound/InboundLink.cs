@@ -71,7 +71,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
 
     /// <summary>Whether datagrams still arrive. A peer that crashes or dials again leaves a silent connection.</summary>
     public bool IsActive =>
-        Services.Clock.Now.Value - Math.Max(LastTurn, AcceptedAt) < 2 * MonotonicNanos.ToNanos(Services.Settings.UnreachableTimeout);
+        Services.Clock.Now.Value - Connection.HeardAt.Value < 2 * MonotonicNanos.ToNanos(Services.Settings.UnreachableTimeout);
 
     /// <summary>Those of the handshake whose keys are in use; null without TLS.</summary>
     public PeerCredentials? Credentials => (Connection.Peer.Protection as PacketSeal)?.Credentials as PeerCredentials;

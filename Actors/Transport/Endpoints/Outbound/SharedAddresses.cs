@@ -24,7 +24,8 @@ internal sealed class SharedAddresses(NodeServices services, InboundLinks inboun
             // isn't known yet.
             var latest = links.Max(link => link.AcceptedAt);
             var isTooEarly = latest > recently;
-            InboundLink[] nodes = [.. links.Where(link => isTooEarly || link.LastTurn >= latest).DistinctBy(link => link.Connection.Peer.Uid)];
+            var heard = links.Where(link => isTooEarly || link.Connection.HeardAt.Value >= latest);
+            InboundLink[] nodes = [.. heard.DistinctBy(link => link.Connection.Peer.Uid)];
 
             // Clients that can't be dialed may share an address, because each is reached over its own flow.
             if (nodes.Length == 1 || Array.TrueForAll(nodes, IsReachedOverFlow))
