@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using ActorUdp.Configuration;
 using ActorUdp.Endpoints;
+using ActorUdp.Protocol;
 using ActorUdp.TestKit.Network;
 using ActorUdp.TestKit.Persistence;
 using ActorUdp.TestKit.Processes;
@@ -273,6 +274,7 @@ public sealed partial class SimulatedNetwork
             await Advance(TimeSpan.Zero).ConfigureAwait(false);
         }
         Story.Add($"{name} crashes");
+        node.ReplaceableAt = Elapsed + TimeSpan.FromTicks(SendSession.ReplacementTime / TimeSpan.NanosecondsPerTick);
         if (node.Host is { } host)
         {
             _time.Alone(host.Kill);
@@ -297,7 +299,8 @@ public sealed partial class SimulatedNetwork
 
     /// <summary>
     /// Creates another incarnation of a node, with the same name, address and configuration. If the node is running, it crashes
-    /// first. A host is built again, with new services, and a start function runs again.
+    /// first. A host is built again, with new services, and a start function runs again. Like a real process, it starts
+    /// at least 100 ms after a crash.
     /// </summary>
     /// <param name="name">The node's name.</param>
     /// <exception cref="InvalidOperationException">
@@ -310,6 +313,11 @@ public sealed partial class SimulatedNetwork
             throw new InvalidOperationException($"The system of '{name}' was attached, so the network can't create it again. Crash the node, create another system, and attach it.");
         if (old.IsRunning)
             await Crash(name).ConfigureAwait(false);
+
+        // Peers conclude from that time which messages the old process can't have got. Without it, some would arrive twice.
+        var wait = old.ReplaceableAt - Elapsed;
+        if (wait > TimeSpan.Zero)
+            await (Time == SimulatedTime.Virtual ? Advance(wait) : Task.Delay(wait)).ConfigureAwait(false);
         return recreate();
     }
 

@@ -207,16 +207,20 @@ internal sealed partial class RandomTalk
     {
         while (_events.TryPeek(out _, out var next) && next.At <= time)
         {
-            await Network.Advance(next.At - Network.Elapsed);
+            await Reach(next.At);
             await _events.Dequeue()();
         }
-        await Network.Advance(time - Network.Elapsed);
+        await Reach(time);
     }
+
+    // A restart takes time, so the moment may have passed.
+    private Task Reach(TimeSpan time) => Network.Advance(time > Network.Elapsed ? time - Network.Elapsed : TimeSpan.Zero);
 
     private async Task Judge()
     {
         await Network.Advance(DueOf(Network.Elapsed) - Network.Elapsed);
-        Require(_talk.Answered.SequenceEqual(_talk.Answered.Distinct().Order()), "An answer has come twice, or out of order.");
+        var wrong = _talk.Answers.Zip(_talk.Answers.Skip(1)).Where(pair => pair.Item1.Number >= pair.Item2.Number).ToList();
+        Require(wrong is [], $"An answer has come twice, or out of order: {string.Join(", ", wrong)}");
         var answers = _talk.Answers.ToDictionary();
         foreach (var (number, sentAt) in _talk.SentAt.Index())
         {

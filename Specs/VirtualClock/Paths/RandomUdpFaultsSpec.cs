@@ -16,7 +16,9 @@ public sealed class RandomUdpFaultsSpec
     // 8157044: attempts to open TCP got rarer, although each had succeeded.
     // 3200050: the connection of an ended process counted as active, because it kept trying to send an acknowledgement.
     // 3200078: TCP was found just before UDP had had its time, and the next attempt waited for a second.
-    private static readonly int[] _pastFaults = [5, 6, 59, 68, 103, 9_157_045, 9_157_075, 8_157_044, 3_200_050, 3_200_078];
+    // 3200388: a restart took no time, so a request reached both processes.
+    private static readonly int[] _pastFaults =
+        [5, 6, 59, 68, 103, 9_157_045, 9_157_075, 8_157_044, 3_200_050, 3_200_078, 3_200_388];
 
     public static TheoryData<int> Seeds =>
         [.. Enumerable.Range((int)SpecSeed.Value, Setting("ACTORUDP_PATH_SEEDS", usual: 18)).Union(_pastFaults)];
