@@ -4,7 +4,9 @@ using Akka.Serialization;
 
 namespace ActorUdp.Specs.FastMessages.Depth;
 
-/// <summary>Draws nesting, cycles and shared references through classes, records, structs, lists, arrays and dictionaries.</summary>
+/// <summary>
+/// Draws nesting, cycles and shared references through classes, records, structs, lists, arrays and dictionaries.
+/// </summary>
 [Trait("Category", "Slow")]
 public sealed class RandomDepthSpec
 {

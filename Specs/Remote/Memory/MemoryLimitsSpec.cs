@@ -148,6 +148,24 @@ public sealed class MemoryLimitsSpec : HeapNodesSpec
         await Eventually.Holds(() => BudgetOf(a).Sending is { Shared.Repeated: 0, Waiting: 0 }, () => "The array still counts.");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_small_message_that_is_sent_again_and_again_waits_once(bool isArray)
+    {
+        const int Messages = 500;
+        var firewall = new Firewall { IsClosed = true };
+        var a = Start(UdpOnly, new() { Network = firewall.Network });
+        var target = a.Provider.ResolveActorRef($"{Start(UdpOnly).Address}/user/archive");
+        object message = isArray ? new byte[10_000] : Histogram.Of(1);
+
+        for (var i = 0; i < Messages; i++)
+            target.Tell(message);
+
+        Assert.InRange(BudgetOf(a).Sending.Waiting, Messages * 10_000, long.MaxValue);
+        Assert.InRange(BudgetOf(a).Sending.Used, 0, Messages * 1_000);
+    }
+
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static WeakReference TellWeakly(IActorRef target, int number)
     {

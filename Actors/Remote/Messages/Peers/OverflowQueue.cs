@@ -62,12 +62,13 @@ internal sealed class OverflowQueue(
         // The queue of Akka's own remoting has no limit, so a record that only waits for a turn has none either.
         var known = peer.Snapshot;
         var isForced = known.IsPlain || (lane == LaneIds.Control && CountOf(lane) < ControlReserve);
+        var shared = limits.Share(record);
         refusal = record.IsSystemMessage && known.RefusesSystemMessages
             ? new(UnsentReason.QueueFull, "too many system messages already wait for this node")
-            : limits.TryReserve(record, isForced);
+            : limits.TryReserve(shared, isForced);
         if (refusal is not null)
             return false;
-        if (TryAddReserved(record, lane))
+        if (TryAddReserved(shared, lane))
             return true;
         refusal = _refusal;
         return false;

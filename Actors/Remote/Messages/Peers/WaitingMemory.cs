@@ -82,6 +82,6 @@ internal sealed class WaitingMemory(LocalNode local)
         var limit = SettingUnits.Format(Budget.Limit);
         return size > Budget.Limit
             ? new(UnsentReason.MessageTooLarge, $"{size} bytes exceed half of this process's memory, {limit}")
-            : new(UnsentReason.QueueFull, $"waiting messages already use half of this process's memory, {limit}");
+            : new(UnsentReason.QueueFull, $"waiting messages already use their share of this process's memory, up to {limit}");
     }
 }

@@ -64,6 +64,15 @@ internal sealed class WaitingMessages(
     public bool HasRoomFor(int size, OutboundConnection connection) =>
         Bytes + connection.Memory.Bytes + size <= Limit && memory.Budget.HasRoomFor(size);
 
+    /// <summary>Returns a record that shares its payload with the last one that began to wait, if they are equal.</summary>
+    public OutboundWireRecord Share(in OutboundWireRecord record)
+    {
+        // The application may use its own array again when that message has arrived.
+        if (!Counts(record) || ReferenceEquals(record.Message, record.Payload))
+            return record;
+        return record with { Payload = memory.Budget.Shared.Reuse(record.Payload) };
+    }
+
     /// <param name="record">A record that begins to wait.</param>
     /// <param name="isForced">Whether it waits whatever the limits are.</param>
     /// <returns>Why it can't wait; null if it can.</returns>

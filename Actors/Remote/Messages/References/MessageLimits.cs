@@ -54,7 +54,7 @@ internal static class MessageLimits
         for (var depth = 0; InnerOf(content) is { } inner; depth++)
         {
             if (depth == MaximumEnvelopes)
-                return new(MaximumEnvelopes, "of Akka's envelopes inside each other");
+                return new(MaximumEnvelopes, "of Akka's envelopes, or exceptions, inside each other");
 
             // An inner selection is resolved on the stack of an actor.
             if (content is ActorSelectionMessage { Elements.Length: > MaximumRepeatedPatterns } selection
