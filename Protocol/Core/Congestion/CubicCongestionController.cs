@@ -39,6 +39,11 @@ internal sealed class CubicCongestionController : ICongestionController
     /// <summary>So many full datagrams in a row end that window. Fewer are what a dial or a pause leaves behind.</summary>
     private const int MostCredit = 256;
 
+    /// <summary>
+    /// A loss takes so much credit. So a path that drops one of 16 packets or more counts as full, also for requests.
+    /// </summary>
+    private const int CostOfLoss = 16;
+
     private readonly HyStart _hyStart = new();
     private readonly RetransmissionTimeout _timeout = new();
     private readonly PeerSocketLimit _socket;
@@ -60,7 +65,7 @@ internal sealed class CubicCongestionController : ICongestionController
     private long _recoversAfter;
     private bool _owesReduction;
 
-    // The datagrams that weren't full, less those that were.
+    // The datagrams that weren't full, less those that were, and less the losses.
     private int _credit = MostCredit;
 
     /// <param name="settings">Limit the window, and say whether the queue has a bound.</param>
@@ -168,6 +173,7 @@ internal sealed class CubicCongestionController : ICongestionController
             return;
         if (!packet.IsBare)
             _dataLostAt = now;
+        _credit = Math.Max(0, _credit - CostOfLoss);
 
         // TCP's recovery lasts until the lost data has arrived. Only then do other losses of that time reduce the window again.
         var isProbe = _timeout.IsStalled && _cubic.IsRecovering;
