@@ -98,19 +98,12 @@ internal sealed class CubicCongestionController : ICongestionController
 
     public bool IsInSlowStart => _cubic.IsInSlowStart;
 
-    private double Least
-    {
-        get
-        {
-            // Single requests lose more packets for each byte than a transfer does. That would shrink their window, until they
-            // queue up and become a transfer.
-            if (_credit > 0 && IsLossy && !_timeout.HasExpired)
-                return RequestWindow;
+    // A flow that doesn't fill its window may send as much as a new connection, once its losses are repaired.
+    private double Least => Math.Max(ForRequests, IsTransfer || _cubic.IsRecovering ? 1 : CongestionWindow.InitialDatagrams);
 
-            // A flow that doesn't fill its window may send as much as a new connection, once its losses are repaired.
-            return IsTransfer || _cubic.IsRecovering ? 1 : CongestionWindow.InitialDatagrams;
-        }
-    }
+    // Single requests lose more packets for each byte than a transfer does. That would shrink their window, until they queue up
+    // and become a transfer.
+    private int ForRequests => IsLossy && !_timeout.HasExpired ? Math.Min(_credit, RequestWindow) : 0;
 
     private double Allowance => Math.Max(_cubic.Size, Least) * _size;
 
