@@ -11,6 +11,9 @@ internal readonly ref struct AckSample
     /// <summary>Whether only packets without data were newly acknowledged, such as PINGs.</summary>
     public bool IsBare { get; init; }
 
+    /// <summary>Whether data is missing whose repair was lost, too.</summary>
+    public bool IsLosingAgain { get; init; }
+
     /// <summary>The bytes that are still in flight.</summary>
     public long BytesInFlight { get; init; }
 

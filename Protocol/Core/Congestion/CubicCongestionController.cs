@@ -64,6 +64,7 @@ internal sealed class CubicCongestionController : ICongestionController
     // A recovery ends when a packet arrives that was sent later.
     private long _recoversAfter;
     private bool _owesReduction;
+    private bool _isLosingAgain;
 
     // The datagrams that weren't full, less those that were, and less the losses.
     private int _credit = MostCredit;
@@ -99,7 +100,10 @@ internal sealed class CubicCongestionController : ICongestionController
     public bool IsInSlowStart => _cubic.IsInSlowStart;
 
     // A flow that doesn't fill its window may send as much as a new connection, once its losses are repaired.
-    private double Least => Math.Max(ForRequests, IsTransfer || _cubic.IsRecovering ? 1 : CongestionWindow.InitialDatagrams);
+    private double Least => Math.Max(ForRequests, IsTransfer || IsRepairing ? 1 : CongestionWindow.InitialDatagrams);
+
+    // A recovery also ends with the answer to a PING, although no data may get through.
+    private bool IsRepairing => _cubic.IsRecovering || _isLosingAgain;
 
     // Single requests lose more packets for each byte than a transfer does. That would shrink their window, until they queue up
     // and become a transfer.
@@ -143,6 +147,7 @@ internal sealed class CubicCongestionController : ICongestionController
     {
         var lastHeardAt = _path.HeardAt;
         _now = sample.Now;
+        _isLosingAgain = sample.IsLosingAgain;
         _socket.OnAcknowledged(sample, _path, IsLossy);
         BoundQueue(sample, endsRound: _path.OnAcknowledged(sample));
         var isExcused = _socket.ExplainsLossSince(lastHeardAt, _path);
@@ -199,6 +204,7 @@ internal sealed class CubicCongestionController : ICongestionController
     public void Restart(long now)
     {
         _cubic = new();
+        _isLosingAgain = false;
         _undo = null;
         _beforeDoubt = null;
         _hyStart.Reset();
@@ -284,7 +290,7 @@ internal sealed class CubicCongestionController : ICongestionController
         _cubic.Reduce();
 
         // Single requests say nothing about a window that they don't need. A new connection could begin anew, too.
-        if (!_timeout.HasBacklog && _cubic.Threshold < CongestionWindow.InitialDatagrams)
+        if (!_timeout.HasBacklog && !_isLosingAgain && _cubic.Threshold < CongestionWindow.InitialDatagrams)
             _cubic = new();
         _hyStart.Reset();
         _queue?.OnCongestion();

@@ -8,7 +8,7 @@ namespace ActorUdp.Protocol;
 internal sealed class RetransmissionTimeout
 {
     /// <summary>Linux's TCP_RTO_MIN, which it adds to the round trip.</summary>
-    private const long LeastMargin = 200 * MonotonicNanos.PerMillisecond;
+    public const long LeastMargin = 200 * MonotonicNanos.PerMillisecond;
 
     /// <summary>
     /// After so many timeouts in a row, Linux doubts the path (tcp_retries1). Probes then carry data, to test it.
