@@ -170,9 +170,16 @@ internal sealed class PathMtuDiscovery
     /// <returns>True if this indicates a black hole. <see cref="Size"/> is smaller then.</returns>
     public bool OnLost(long number, int size, long next, long now, bool mayBeOverload = false)
     {
+        // Each path carries such a datagram, so something else causes the losses.
+        if (size <= HandshakeSize)
+        {
+            _losses = 0;
+            return false;
+        }
+
         // The size is not the cause if a later datagram of at least that size was acknowledged.
         var isSizeConfirmed = size <= _largestAcknowledgedSize && number < _lastAcknowledged;
-        if (IsKnown || size <= HandshakeSize || number < _countLossesFrom || isSizeConfirmed)
+        if (IsKnown || number < _countLossesFrom || isSizeConfirmed)
             return false;
         _countLossesFrom = next;
         _smallestLostSize = Math.Min(_smallestLostSize, size);
