@@ -66,7 +66,7 @@ internal sealed class CubicCongestionController : ICongestionController
     private bool _owesReduction;
     private bool _isLosingAgain;
 
-    // The datagrams that weren't full, less those that were, and less the losses.
+    // The datagrams that weren't full, less the full ones that needed the window for requests, and less the losses.
     private int _credit = MostCredit;
 
     /// <param name="settings">Limit the window, and say whether the queue has a bound.</param>
@@ -107,7 +107,7 @@ internal sealed class CubicCongestionController : ICongestionController
 
     // Single requests lose more packets for each byte than a transfer does. That would shrink their window, until they queue up
     // and become a transfer.
-    private int ForRequests => IsLossy && !_timeout.HasExpired ? Math.Min(_credit, RequestWindow) : 0;
+    private int ForRequests => IsLossy ? Math.Min(_credit, RequestWindow) : 0;
 
     private double Allowance => Math.Max(_cubic.Size, Least) * _size;
 
@@ -137,7 +137,13 @@ internal sealed class CubicCongestionController : ICongestionController
 
     public void OnWaiting(bool isWaiting, long now) => _timeout.OnWaiting(isWaiting, now);
 
-    public void OnData(bool isFull) => _credit = Math.Clamp(_credit + (isFull ? -1 : 1), 0, MostCredit);
+    public void OnData(bool isFull)
+    {
+        if (!isFull)
+            _credit = Math.Min(_credit + 1, MostCredit);
+        else if (ForRequests > _cubic.Size)
+            _credit--;
+    }
 
     public bool OnProbeTimeout(long now) => _timeout.OnProbeTimeout(_cubic.IsRecovering, now);
 
@@ -188,6 +194,7 @@ internal sealed class CubicCongestionController : ICongestionController
     public void OnPersistentCongestion()
     {
         _reducedAt = Math.Max(_reducedAt, ResumesAt - 1);
+        _credit = 0;
         _cubic.Collapse();
         _hyStart.Reset();
     }

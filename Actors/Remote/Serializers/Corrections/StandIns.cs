@@ -49,7 +49,7 @@ internal static class StandIns
         if (own == typeof(ProtobufBytes))
             return Define((ProtobufBytes bytes) => bytes.ToByteArray(), bytes => ProtobufBytes.CopyFrom(bytes));
         if (own == typeof(ClaimsIdentity))
-            return Define<ClaimsIdentity, ClaimsContent>(ClaimsContent.Of, content => content.ToIdentity());
+            return Define<ClaimsIdentity, IdentityContent>(IdentityContent.Of, content => content.ToIdentity());
         if (own.IsSubclassOf(typeof(Encoding)) && PlainCode.IsOfDotNet(own))
             return Define<Encoding, (int, bool, string?, string?)>(Describe, EncodingOf);
         if (own.IsSubclassOf(typeof(StringComparer)) && PlainCode.IsOfDotNet(own))
