@@ -37,12 +37,12 @@ internal sealed class CubicCongestionController : ICongestionController
     private const int RequestWindow = 3 * CongestionWindow.InitialDatagrams;
 
     /// <summary>So many full datagrams in a row end that window. Fewer are what a dial or a pause leaves behind.</summary>
-    private const int MostCredit = 256;
+    private const int MostCredit = 512;
 
     /// <summary>
-    /// A loss takes so much credit. So a path that drops one of 16 packets or more counts as full, also for requests.
+    /// A loss takes so much credit. So a path that drops one of 32 packets or more counts as full, also for requests.
     /// </summary>
-    private const int CostOfLoss = 16;
+    private const int CostOfLoss = 32;
 
     private readonly HyStart _hyStart = new();
     private readonly RetransmissionTimeout _timeout = new();
