@@ -252,7 +252,7 @@ internal sealed class PeerDialing(PeerRoute route, ISecondPath second, bool isNa
 
     private void Choose(OutboundConnection connection, MonotonicNanos now)
     {
-        if (second.IsOpen)
+        if (Choice.IsOpening(now.Value) && second.IsOpen)
             Choice.OnOpen();
         var isAnswered = route.IsWell(now) || Choice.HasJustBegun(now.Value);
         var hasClosed = Choice.UsesTcp && !second.IsOpen;

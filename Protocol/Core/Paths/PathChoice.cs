@@ -115,11 +115,14 @@ internal sealed class PathChoice
     /// <summary>TCP is wanted, but not open. Returns whether the owner may try to open it now.</summary>
     public bool MayOpen(long now)
     {
-        if (now < _opensAt)
+        if (IsOpening(now))
             return false;
         _opensAt = now + _openWait.Next(First);
         return true;
     }
+
+    /// <summary>Whether the last attempt to open TCP still holds back the next one.</summary>
+    public bool IsOpening(long now) => now < _opensAt;
 
     /// <summary>TCP is open. Only attempts that fail in a row get rarer.</summary>
     public void OnOpen()

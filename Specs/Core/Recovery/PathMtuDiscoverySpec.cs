@@ -191,6 +191,18 @@ public class PathMtuDiscoverySpec
     }
 
     [Fact]
+    public void The_size_is_no_suspect_while_small_datagrams_are_lost_too()
+    {
+        var path = At(1_472);
+        for (var i = 0; i < 2 * PathMtuDiscovery.BlackHoleLosses; i++)
+        {
+            Assert.False(LoseData(path, 1_472));
+            Assert.False(LoseData(path, HandshakeSize));
+        }
+        Assert.Equal(1_472, path.Size);
+    }
+
+    [Fact]
     public void All_losses_of_an_outage_count_as_one()
     {
         var path = At(8_972);

@@ -72,6 +72,26 @@ public class LimitedPathSpec
         Assert.Null(flow.Throttle);
     }
 
+    // The kernel's TCP loses 28 % there.
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(5)]
+    public void A_transfer_that_begins_behind_a_slow_policer_loses_at_most_half_as_much_again_as_TCP(double rtt)
+    {
+        var flow = _trial.Link(1e6, rtt, 25e6).AddOwn();
+        flow.Wanted = 0;
+        flow.AskInterval = SharedPath.Ms(1_000);
+        _trial.Path.Policer = new Policer(62_500, 15_000);
+        _trial.Path.Run(2);
+        flow.ResetCounters();
+
+        flow.Wanted = 8;
+        _trial.Path.Run(8);
+
+        Assert.InRange((double)flow.Dropped / flow.Offered, 0.01, 0.42);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
