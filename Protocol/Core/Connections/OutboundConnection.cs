@@ -365,8 +365,7 @@ internal sealed partial class OutboundConnection
     }
 
     /// <inheritdoc cref="SendSession.UseCarrier"/>
-    public void UseCarrier(int tcpDatagramSize, bool isTry, MonotonicNanos now) =>
-        _session?.UseCarrier(tcpDatagramSize, isTry, now.Value);
+    public void UseCarrier(int tcpDatagramSize, MonotonicNanos now) => _session?.UseCarrier(tcpDatagramSize, now.Value);
 
     /// <inheritdoc cref="StreamWindow.Received"/>
     public void OnReceivedOverTcp(long bytes) => _session?.OnReceivedOverTcp(bytes);
