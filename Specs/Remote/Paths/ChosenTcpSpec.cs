@@ -47,13 +47,23 @@ public sealed class ChosenTcpSpec : TwoPathsSpec
         await transfer.Stop();
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     [Trait("Category", "Slow")]
-    public async Task A_broken_TCP_connection_costs_no_message_and_causes_no_event()
+    public async Task A_broken_TCP_connection_costs_no_message_and_causes_no_event(bool isTcpFirst)
     {
         const string Settings = Ethernet + "akka.remote.retry-gate-closed-for = 200 ms";
         RemoteNode a = Start("a", Settings, firewall: _limited), b = Start("b", Settings);
         TestProbe[] events = [a.Subscribe(typeof(AssociationEvent)), b.Subscribe(typeof(AssociationEvent))];
+        if (isTcpFirst)
+        {
+            // As on a busy machine, where the first answer over UDP is late.
+            _limited.IsClosed = true;
+            await a.Reaches(b);
+            _limited.IsClosed = false;
+            await HavePath(a, b, RemotePath.Udp);
+        }
         var transfer = new Transfer(a.System, b.System);
         var carriers = NodeWiring.Of(a.System)!.Links.Socket.Carriers;
 
@@ -68,7 +78,7 @@ public sealed class ChosenTcpSpec : TwoPathsSpec
         foreach (var probe in events)
         {
             await probe.ExpectMsgAsync<AssociatedEvent>();
-            Assert.False(probe.HasMessages);
+            Assert.False(probe.HasMessages, probe.HasMessages ? $"{probe.ReceiveOne()}" : null);
         }
     }
 

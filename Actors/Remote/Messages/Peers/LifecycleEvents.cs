@@ -22,6 +22,9 @@ internal sealed class LifecycleEvents : MinimalActorRef
 
     // For each address, who is connected: the processes whose flows are in use, and null for the process that was dialed.
     private readonly Dictionary<Address, HashSet<PeerProcess?>> _associated = [];
+
+    // The nodes whose last event for the application, of this transport or of Akka's own remoting, was an AssociatedEvent.
+    private readonly HashSet<Address> _announced = [];
     private readonly List<RemotingLifecycleEvent> _postponed = [];
     private int _quarantines;
     private volatile bool _hasEnded;
@@ -31,7 +34,7 @@ internal sealed class LifecycleEvents : MinimalActorRef
     {
         (_local, _queue) = (local, EventQueue.Of(local.System));
         _logLevel = Logging.LogLevelFor(local.Provider.RemoteSettings.RemoteLifecycleEventsLogLevel);
-        OfTcp = new(local);
+        OfTcp = new(local, IsNews);
         Path = local.Provider.RootPath / RemotingInternals.Guardian / "actor-udp-events";
         local.System.EventStream.Subscribe(this, typeof(RemotingShutdownEvent));
     }
@@ -85,7 +88,8 @@ internal sealed class LifecycleEvents : MinimalActorRef
             else if (isAssociated)
             {
                 _associated[peer.Address] = [peer.Process];
-                Publish(new AssociatedEvent(_local.DefaultAddress, peer.Address, inbound: false));
+                if (_announced.Add(peer.Address))
+                    Publish(new AssociatedEvent(_local.DefaultAddress, peer.Address, inbound: false));
             }
         }
     }
@@ -114,10 +118,30 @@ internal sealed class LifecycleEvents : MinimalActorRef
         (_isTooLate, Waited) = (true, Stopwatch.GetElapsedTime(start));
     }
 
+    /// <summary>Whether an event of Akka's own remoting tells the application something about the peer that it doesn't know.</summary>
+    private bool IsNews(AssociationEvent ofTcp)
+    {
+        var node = ofTcp.RemoteAddress;
+        var usesUdp = _local.SendsOverUdp(node) || _local.HearsOverUdp(node);
+        lock (_lock)
+        {
+            var isDescribed = _associated.ContainsKey(node);
+            if (ofTcp is AssociatedEvent)
+                return _announced.Add(node) || !isDescribed;
+            if (isDescribed && usesUdp)
+                return false;
+            if (ofTcp is DisassociatedEvent)
+                _announced.Remove(node);
+            return true;
+        }
+    }
+
     private void Disassociate(Address node)
     {
-        if (_associated.Remove(node))
-            Publish(new DisassociatedEvent(_local.DefaultAddress, node, inbound: false));
+        if (!_associated.Remove(node))
+            return;
+        _announced.Remove(node);
+        Publish(new DisassociatedEvent(_local.DefaultAddress, node, inbound: false));
     }
 
     // In a simulated network, subscribers run at once, and may cause more events.

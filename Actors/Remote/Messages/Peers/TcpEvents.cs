@@ -1,11 +1,13 @@
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Keeps Akka's events about a TCP connection from the application, if that connection begins beside one over UDP.
+/// Keeps Akka's events about a TCP connection from the application, if that connection exists beside one over UDP.
 /// <see cref="LifecycleEvents"/> already describes such a peer. A program would take the end of the TCP connection for the end of
 /// the peer. Thread-safe.
 /// </summary>
-internal sealed class TcpEvents(LocalNode local)
+/// <param name="local">This node.</param>
+/// <param name="isNews">Decides about the events of a connection that has begun before UDP has answered.</param>
+internal sealed class TcpEvents(LocalNode local, Func<AssociationEvent, bool> isNews)
 {
     private const string Otherwise = "A node that tries TCP may publish AssociatedEvent and DisassociatedEvent twice.";
 
@@ -23,18 +25,29 @@ internal sealed class TcpEvents(LocalNode local)
     public Props Apply(Props props)
     {
         if (EventInternals.IsManager(props) && _works.Value)
-            return EventInternals.Divert(props, new OfManager(local, _hidden));
-        var isHidden = EventInternals.PeerOf(props) is { } peer && local.HearsOverUdp(peer);
-        return isHidden && _works.Value ? EventInternals.Divert(props, _hidden) : props;
+            return EventInternals.Divert(props, new Filter(PublishOfManager));
+        if (EventInternals.PeerOf(props) is not { } peer || !_works.Value)
+            return props;
+        return EventInternals.Divert(props, local.HearsOverUdp(peer) ? _hidden : new Filter(Publish));
     }
 
-    /// <summary>The manager publishes quarantines, and the beginning of each connection that it accepts.</summary>
-    private sealed class OfManager(LocalNode local, EventStream hidden) : EventStream(debug: false)
+    // The manager publishes quarantines, and the beginning of each connection that it accepts.
+    private void PublishOfManager(object happened)
     {
-        public override void Publish(object @event)
-        {
-            var isHidden = @event is AssociatedEvent began && local.HearsOverUdp(began.RemoteAddress);
-            (isHidden ? hidden : local.System.EventStream).Publish(@event);
-        }
+        if (happened is AssociatedEvent began && local.HearsOverUdp(began.RemoteAddress))
+            _hidden.Publish(happened);
+        else
+            Publish(happened);
+    }
+
+    private void Publish(object happened)
+    {
+        var isHidden = happened is AssociationEvent association && !isNews(association);
+        (isHidden ? _hidden : local.System.EventStream).Publish(happened);
+    }
+
+    private sealed class Filter(Action<object> publish) : EventStream(debug: false)
+    {
+        public override void Publish(object @event) => publish(@event);
     }
 }
