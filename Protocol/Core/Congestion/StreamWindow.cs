@@ -17,7 +17,8 @@ namespace ActorUdp.Protocol;
 /// </remarks>
 /// <param name="maximum">The largest window.</param>
 /// <param name="seed">Differs at both ends.</param>
-internal sealed class StreamWindow(long maximum, int seed) : ICongestionController
+/// <param name="ofUdp">For a try: the window of UDP. What a failed try leaves in the socket takes the link from UDP.</param>
+internal sealed class StreamWindow(long maximum, int seed, long? ofUdp = null) : ICongestionController
 {
     /// <summary>How long data may wait in buffers. It keeps TCP busy during a repair, or while a thread waits.</summary>
     public const long Wait = 100 * MonotonicNanos.PerMillisecond;
@@ -29,6 +30,7 @@ internal sealed class StreamWindow(long maximum, int seed) : ICongestionControll
     private const long ShortPathWindow = 2 << 20;
 
     private const long Smallest = CongestionWindow.LeastDatagrams * 1_472;
+    private const long SmallestForTry = CongestionWindow.InitialDatagrams * 1_472;
 
     /// <summary>A drain leaves the path unused for a round trip. That costs at most one part in so many.</summary>
     private const int RoundsBetweenDrains = 20;
@@ -40,7 +42,7 @@ internal sealed class StreamWindow(long maximum, int seed) : ICongestionControll
 
     private readonly Random _draws = new(seed);
     private double _bestRate;
-    private long _window = Math.Min(Initial, maximum);
+    private long _window = Math.Min(Math.Clamp(2 * ofUdp ?? Initial, SmallestForTry, Initial), maximum);
     private int _datagramSize;
 
     // The round trip without the queues of this connection.

@@ -365,7 +365,8 @@ internal sealed partial class OutboundConnection
     }
 
     /// <inheritdoc cref="SendSession.UseCarrier"/>
-    public void UseCarrier(int tcpDatagramSize, MonotonicNanos now) => _session?.UseCarrier(tcpDatagramSize, now.Value);
+    public void UseCarrier(int tcpDatagramSize, bool isTry, MonotonicNanos now) =>
+        _session?.UseCarrier(tcpDatagramSize, isTry, now.Value);
 
     /// <inheritdoc cref="StreamWindow.Received"/>
     public void OnReceivedOverTcp(long bytes) => _session?.OnReceivedOverTcp(bytes);

@@ -321,13 +321,16 @@ internal sealed class SendSession
 
     /// <summary>Says what carries the next datagrams. UDP keeps its window and its MTU while TCP does.</summary>
     /// <param name="tcpDatagramSize">The size of the largest datagram over TCP; 0: UDP carries them.</param>
+    /// <param name="isTry">Whether UDP works, and TCP may be faster.</param>
     /// <param name="now">The current time.</param>
-    public void UseCarrier(int tcpDatagramSize, long now)
+    public void UseCarrier(int tcpDatagramSize, bool isTry, long now)
     {
         if (tcpDatagramSize == _tcpDatagramSize)
             return;
         _tcpDatagramSize = tcpDatagramSize;
-        _loss.ChangePath(tcpDatagramSize == 0 ? _overUdp : new StreamWindow(_maximumWindow, (int)Terms.ConnectionId), now);
+        long? ofUdp = isTry ? _overUdp.Window : null;
+        var next = tcpDatagramSize == 0 ? _overUdp : new StreamWindow(_maximumWindow, (int)Terms.ConnectionId, ofUdp);
+        _loss.ChangePath(next, now);
         ChooseDatagramSize(now);
         Congestion.OnDatagramSize(_datagramSize);
         ChooseAckThreshold();

@@ -9,7 +9,7 @@ namespace ActorUdp.Protocol;
 internal readonly record struct Transfer(long Delivered, bool HasBacklog, bool IsInFlight, long RoundTrip, bool IsCostly = false);
 
 /// <summary>What both paths have delivered, in bytes per second.</summary>
-/// <param name="Udp">During the backlog before the try.</param>
+/// <param name="Udp">Before the try.</param>
 /// <param name="Tcp">During the try.</param>
 /// <param name="KeepsTcp">Whether TCP was clearly faster in this try, and in the one before it.</param>
 /// <param name="IsCostly">Whether TCP is kept without a comparison.</param>
@@ -52,6 +52,9 @@ internal sealed class PathChoice
     private GrowingTime _openWait = new();
     private Sample _period;
     private Sample _total;
+
+    // What UDP has delivered since the last try, also without a backlog. Older periods count less.
+    private Sample _recent;
     private long _periodLength = ShortestPeriod;
     private long _periodStart = long.MinValue / 2;
     private long _polledAt;
@@ -160,6 +163,9 @@ internal sealed class PathChoice
 
     private bool HasLasted(Sample period, long now)
     {
+        _recent += period;
+        if (_recent.Length > First)
+            _recent = _recent.Half;
         if (!period.HasBacklog || period.Bytes == 0)
             return false;
         if (now - _neededAt > period.Length + First)
@@ -170,7 +176,9 @@ internal sealed class PathChoice
         _total += period with { Length = _periodLength };
         if (_total.Length < (_isCostly ? ShortestPeriod : Lasting))
             return false;
-        _udpRate = _total.Rate;
+
+        // A backlog often begins in UDP's worst moments.
+        _udpRate = Math.Max(_total.Rate, (double)_recent.Bytes / _recent.Length);
         _total = default;
         return true;
     }
@@ -227,6 +235,7 @@ internal sealed class PathChoice
         }
         UsesTcp = false;
         _total = default;
+        _recent = default;
     }
 
     private void Report(bool keepsTcp) =>
@@ -241,6 +250,8 @@ internal sealed class PathChoice
         public bool HasBacklog => 2 * Backlog > Length;
 
         public double Rate => (double)Bytes / Math.Max(Busy, 1);
+
+        public Sample Half => new(Bytes / 2, Busy / 2, Backlog / 2, Length / 2);
 
         public static Sample operator +(Sample a, Sample b) =>
             new(a.Bytes + b.Bytes, a.Busy + b.Busy, a.Backlog + b.Backlog, a.Length + b.Length);

@@ -23,6 +23,13 @@ public sealed class StreamWindowSpec
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range((int)SpecSeed.Value, 20)];
 
+    [Theory]
+    [InlineData(1_472, 14_720)]
+    [InlineData(20_000, 40_000)]
+    [InlineData(1 << 20, 128 << 10)]
+    public void A_try_begins_with_little_more_than_UDP_has_in_flight(long ofUdp, long expected) =>
+        Assert.Equal(expected, new StreamWindow(maximum: 64 << 20, seed: 0, ofUdp).Window);
+
     /// <summary>The rate and the queues of others change once.</summary>
     [Theory]
     [MemberData(nameof(Seeds))]

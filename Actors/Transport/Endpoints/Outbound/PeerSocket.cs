@@ -80,7 +80,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         _chosen = link.Dialing.Choice.UsesTcp ? link.SecondPath.Beside : null;
         _hasChosen = _secondPath is null && (_hasChosen || _chosen is not null);
         connection.HasBatches = _socket?.SendsBatches == true;
-        connection.UseCarrier(Carrier is { IsStream: true } tcp ? tcp.DatagramSize : 0, now);
+        connection.UseCarrier(Carrier is { IsStream: true } tcp ? tcp.DatagramSize : 0, isTry: _chosen is not null, now);
         if (_socket is { IsStream: true })
             connection.OnReceivedOverTcp(ReceivedOverTcp());
         if (IsOpening)
