@@ -84,7 +84,7 @@ public sealed class MemoryLimitsSpec : HeapNodesSpec
     {
         const int Heap = 16 * MiB;
         var firewall = new Firewall();
-        var a = Start(UdpOnly, new() { Heap = Heap });
+        var a = Start(UdpOnly, new() { Heap = Heap, Collector = new FixedUse { Bytes = Heap } });
         var silent = Start(UdpOnly, new() { Network = firewall.Network });
         var healthy = Start(UdpOnly);
         var deadLetters = Collect<DeadLetter>(a);

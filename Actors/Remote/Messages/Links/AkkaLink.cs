@@ -204,6 +204,8 @@ internal sealed class AkkaLink(
             flows.EndTurn(peer, now);
         }
         LimitIfPortIsClosed(refusedAt, now);
+        foreach (var peer in Peers)
+            peer.ResumeObjects();
         return more;
     }
 
@@ -329,8 +331,7 @@ internal sealed class AkkaLink(
     {
         // The first dial gets its time.
         var queue = peer.OverflowQueue;
-        var isExpected = peer.Snapshot.Incarnation is null && Link.Waits.Unavailable is null;
-        var isSilent = Link.Route.State != RouteState.Plain && !isExpected && Link.Connection.IsOverdue(now);
+        var isSilent = Link.Route.State != RouteState.Plain && !peer.Snapshot.IsFirstDial && Link.Connection.IsOverdue(now);
         queue.Limits.IsSilent = isSilent;
         if (!isSilent || peers.Memory.Missing == 0)
             return;
@@ -345,6 +346,7 @@ internal sealed class AkkaLink(
     private void Remove(RemotePeer peer)
     {
         peers.Remove(peer);
+        peer.OverflowQueue.Limits.EndTurn(hasBacklog: false);
         flows.OnRetired(peer);
     }
 

@@ -59,6 +59,9 @@ internal sealed record PeerSnapshot
         }
     }
 
+    /// <summary>Whether no process has answered yet, and no dial has failed.</summary>
+    public bool IsFirstDial => Incarnation is null && Link?.Waits.Unavailable is null;
+
     /// <summary>Whether Akka's own remoting carries the messages.</summary>
     public bool IsPlain => State == RouteState.Plain;
 

@@ -1,5 +1,6 @@
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
+using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote.Messages;
 
@@ -142,6 +143,16 @@ internal sealed class RemotePeer : KnownPeer
         Owner = link.Owner;
         OverflowQueue.Owner = link.Owner;
         Snapshot = Snapshot with { Link = link };
+    }
+
+    /// <summary>Whether the next message of a lane must stay an object. It then follows when the lane's records have left.</summary>
+    public bool IsBackedUp(int lane) => lane != LaneIds.Control && OverflowQueue.CountOf(lane) > 0 && OverflowQueue.Limits.KeepsObjects;
+
+    /// <summary>Called at the end of the sender's turn.</summary>
+    public void ResumeObjects()
+    {
+        if (OverflowQueue.Limits.Objects.AreKept)
+            OverflowQueue.Limits.EndTurn(hasBacklog: HasWaiting || HasUnserialized);
     }
 
     /// <summary>Refuses further messages, unless some wait. Called by the sender's turn.</summary>

@@ -5,6 +5,10 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>Applies the rules of the <see cref="SendMemory"/> to the messages that wait for all peers. Thread-safe.</summary>
+/// <remarks>
+/// <b>A full budget costs no message while the heap really has room.</b> The messages then wait as <see cref="WaitingObjects"/>.
+/// An answer may only be late, so that also holds for silent peers. But they leave more of the heap free, and they give way.
+/// </remarks>
 internal sealed class WaitingMemory(LocalNode local)
 {
     // Giving up a connection's messages must free at least this part of what is missing.
@@ -14,6 +18,7 @@ internal sealed class WaitingMemory(LocalNode local)
 
     // Replaced under the lock.
     private volatile WaitingMessages[] _silent = [];
+    private volatile WaitingMessages[] _withObjects = [];
     private long _givenUp;
 
     public SendMemory Budget => field ??= local.Services.Memory.Sending;
@@ -26,9 +31,42 @@ internal sealed class WaitingMemory(LocalNode local)
     {
         get
         {
+            if (IsCrowded)
+                return Budget.Limit;
             var givenUp = Volatile.Read(ref _givenUp);
-            return Budget.HasRoomFor(-givenUp) ? 0 : Math.Max(0, Budget.InReserve - givenUp);
+            if (Budget.HasRoomFor(-givenUp) || (Budget.Lent == 0 && ForAll.IsBelow))
+                return 0;
+            return Math.Max(0, Budget.InReserve - givenUp);
         }
+    }
+
+    /// <summary>Whether objects fill the heap, and a peer that answers needs it. Silent ones then keep nothing.</summary>
+    public bool IsCrowded
+    {
+        get
+        {
+            if (_withObjects is [])
+                return false;
+            var isNeeded = Budget.Lent > 0 || Array.Exists(_withObjects, static peer => peer.TakesMessages);
+            return isNeeded && !ForAll.IsBelow;
+        }
+    }
+
+    // As much as the whole budget, but with the application's objects.
+    private HeapLevel ForAll => field ??= new(local.Services.Environment, part: 5 / 8.0);
+
+    // The rest is for what arrives, and for the collector's work.
+    private HeapLevel ForAnswering => field ??= new(local.Services.Environment, part: 3 / 4.0);
+
+    /// <summary>Whether the heap has room for another message beyond the budget.</summary>
+    public bool HasHeapFor(WaitingMessages peer)
+    {
+        if (ForAll.IsBelow)
+            return true;
+        if (!peer.TakesMessages)
+            return false;
+        WakeSilent();
+        return ForAnswering.IsBelow;
     }
 
     /// <summary>Whether memory is missing, and giving up so many bytes would help.</summary>
@@ -42,13 +80,13 @@ internal sealed class WaitingMemory(LocalNode local)
         lock (_lock)
         {
             var size = record.Size - (Budget.Shared.Contains(record.Payload) ? record.Payload.Length : 0);
-            if (!isForced && !Admits(size, peer))
+            if (!isForced && !TryAdmit(size, peer))
                 return RefusalOf(size);
             Budget.Shared.Add(record.Payload);
             Budget.AddWaiting(record.Size);
         }
-        if (Missing > 0)
-            Array.ForEach(_silent, static silent => silent.Wake());
+        if (_silent is not [] && Missing > 0)
+            WakeSilent();
         return null;
     }
 
@@ -67,13 +105,42 @@ internal sealed class WaitingMemory(LocalNode local)
         }
     }
 
+    /// <summary>No message waits for a peer any more.</summary>
+    public void OnDrained(WaitingMessages peer)
+    {
+        lock (_lock)
+        {
+            _withObjects = [.. _withObjects.Where(other => other != peer)];
+            peer.Objects.End();
+        }
+    }
+
+    /// <summary>A silent peer has given way, and its dead letters are published.</summary>
+    public void OnGivenWay()
+    {
+        ForAll.OnReleased();
+        ForAnswering.OnReleased();
+    }
+
     /// <summary>Counts messages from when they are given up until their dead letters are published.</summary>
     public void AddGivenUp(long bytes) => Interlocked.Add(ref _givenUp, bytes);
 
-    private bool Admits(long size, WaitingMessages peer)
+    private void WakeSilent() => Array.ForEach(_silent, static silent => silent.Wake());
+
+    private bool TryAdmit(long size, WaitingMessages peer)
     {
+        if (peer.IsSilent && IsCrowded)
+            return false;
         if (Budget.Admits(size))
             return true;
+
+        // The bytes of this message exist already. Later ones of its lane stay objects.
+        if (size <= Budget.Limit && peer.MayHaveObjects && HasHeapFor(peer))
+        {
+            if (peer.Objects.TryBegin())
+                _withObjects = [.. _withObjects, peer];
+            return true;
+        }
         return !peer.IsSilent && Budget.AdmitsBefore(size, peer.AllBytes, _silent.Sum(static silent => silent.AllBytes));
     }
 

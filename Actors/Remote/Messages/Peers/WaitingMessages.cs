@@ -41,6 +41,29 @@ internal sealed class WaitingMessages(
         }
     }
 
+    public WaitingObjects Objects { get; } = new();
+
+    /// <summary>Whether the peer is connected, and no answer is overdue.</summary>
+    public bool TakesMessages => !IsSilent && peer.Snapshot.Answers;
+
+    /// <summary>Whether the peer answers, or is still expected to. A limit that the user has set counts all that waits.</summary>
+    public bool MayHaveObjects
+    {
+        get
+        {
+            var known = peer.Snapshot;
+            if (HasOwnLimit || known.IsPortClosed || known.IsPlain)
+                return false;
+            return known.Answers || known.IsFirstDial;
+        }
+    }
+
+    /// <summary>Whether the objects that wait may stay. Otherwise, each one must fit into the budget.</summary>
+    public bool KeepsObjects => Objects.AreKept && MayHaveObjects && (TakesMessages || !memory.IsCrowded);
+
+    // Otherwise, the node's limit is stricter, and knows which messages share an array.
+    private bool HasOwnLimit => Limit < memory.Budget.Limit;
+
     private long Limit { get; } = local.Settings.OverflowQueue;
 
     /// <summary>For a message that isn't sent, because an allocation has failed.</summary>
@@ -90,6 +113,22 @@ internal sealed class WaitingMessages(
             return refusal;
         Interlocked.Add(ref _bytes, size);
         return null;
+    }
+
+    /// <summary>Returns why one more object can't wait behind the others; null if it can.</summary>
+    public Rejection? RefusalOfObject() => peer.Snapshot.IsPlain || memory.HasHeapFor(this)
+        ? null
+        : new(UnsentReason.QueueFull, "too many messages already wait for this node, and this process's memory is nearly full");
+
+    /// <summary>The sender's turn has moved what it could.</summary>
+    /// <param name="hasBacklog">Whether messages still wait outside the send queues.</param>
+    public void EndTurn(bool hasBacklog)
+    {
+        if (!Objects.AreKept)
+            return;
+        if (!hasBacklog)
+            memory.OnDrained(this);
+        Objects.Resume();
     }
 
     /// <summary>A record no longer waits.</summary>
@@ -147,6 +186,9 @@ internal sealed class WaitingMessages(
                 memory.AddGivenUp(-CountedSize(record));
             }
 
+            if (IsSilent)
+                memory.OnGivenWay();
+
             // The peer may be forgotten now.
             if (Interlocked.Decrement(ref _unpublished) == 0)
                 peer.Wake();
@@ -163,8 +205,7 @@ internal sealed class WaitingMessages(
 
     private bool ExceedsOwnLimit(long size)
     {
-        // The node's limit is stricter then, and knows which messages share an array.
-        if (Limit >= memory.Budget.Limit)
+        if (!HasOwnLimit)
             return false;
 
         // The memory of the send queues is known at once, and is never less than their messages.

@@ -88,8 +88,9 @@ internal sealed class MessageSender
         var lane = recipient.LaneFor(message);
 
         // 3. Only one thread at a time calls the application's serializers for a node. It continues with what is queued here.
+        // A backlog beyond the budget waits here, too.
         var needsTurn = _inTurn.NeedsTurn(message, recipient, lane, out var serializer);
-        if (Serializers.TryAdd(peer.Turn, outgoing, lane, needsTurn))
+        if (Serializers.TryAdd(peer, outgoing, lane, needsTurn))
             return;
 
         // 4. A node without ActorUdp gets the message through Akka's own remoting, which serializes it.
@@ -122,6 +123,7 @@ internal sealed class MessageSender
         Statistics?.OnSerialized(outgoing, size);
         if (record.Payload is not null)
             Queue(peer, outgoing, ref record, lane, _lanes.IsAside(peer, sequence));
+        Serializers.OnQueued(peer);
     }
 
     private bool TryPassToAkka(RemotePeer peer, in Outgoing outgoing, int lane)

@@ -28,6 +28,9 @@ internal abstract class OutgoingQueues<TKey>(
     private readonly Queue<KeyQueue> _ready = new();
     private readonly Stack<KeyQueue> _spare = new();
 
+    // Those that must wait for the next stage.
+    private readonly List<KeyQueue> _stalled = [];
+
     // Such a queue that comes before the others.
     private KeyQueue? _urgent;
     private int _spareRoom;
@@ -48,6 +51,8 @@ internal abstract class OutgoingQueues<TKey>(
                         lost.Add(message);
                 }
             }
+            _stalled.ForEach(MakeReady);
+            _stalled.Clear();
             while (TakeReady() is { } empty)
                 _queues.Remove(empty.Key);
             waiting.Count -= lost.Count;
@@ -78,7 +83,7 @@ internal abstract class OutgoingQueues<TKey>(
                     _isScheduled = false;
                 else
                     PutBack(queue);
-                queue = continues ? TakeReady() : null;
+                queue = continues ? TakeNext() : null;
                 hasMessage = queue is not null && queue.TryTake(out message);
                 schedules = MustSchedule();
             }
@@ -90,6 +95,27 @@ internal abstract class OutgoingQueues<TKey>(
         if (waiting.IsEmpty)
             OnEmpty();
     }
+
+    /// <summary>Serves the queues again that <see cref="MustStall"/> no longer stops.</summary>
+    public void Resume()
+    {
+        lock (waiting.Lock)
+        {
+            for (var i = _stalled.Count - 1; i >= 0; i--)
+            {
+                if (MustStall(_stalled[i].Key))
+                    continue;
+                MakeReady(_stalled[i]);
+                _stalled.RemoveAt(i);
+            }
+            if (!MustSchedule())
+                return;
+        }
+        local.Messages.Execute(this);
+    }
+
+    /// <summary>Whether the next stage takes no message with a key now. <see cref="Resume"/> must follow. The caller has the lock.</summary>
+    protected virtual bool MustStall(TKey key) => false;
 
     /// <summary>Passes a message to the next stage.</summary>
     protected abstract void Continue(in Outgoing message);
@@ -152,7 +178,7 @@ internal abstract class OutgoingQueues<TKey>(
     {
         if (_isScheduled)
             return false;
-        _isScheduled = ReadyCount > 0 && _queues.Count - ReadyCount < maximumServed;
+        _isScheduled = ReadyCount > 0 && _queues.Count - ReadyCount - _stalled.Count < maximumServed;
         return _isScheduled;
     }
 
@@ -162,6 +188,14 @@ internal abstract class OutgoingQueues<TKey>(
             _urgent = queue;
         else
             _ready.Enqueue(queue);
+    }
+
+    private KeyQueue? TakeNext()
+    {
+        KeyQueue? next;
+        while ((next = TakeReady()) is not null && MustStall(next.Key))
+            _stalled.Add(next);
+        return next;
     }
 
     private KeyQueue? TakeReady()

@@ -5,9 +5,9 @@ using Akka.Dispatch.SysMsg;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Queues the messages that need their node's <see cref="SerializerTurn"/>, and those that must follow them. One thread at a time
-/// continues with them. Each lane has a queue, so messages to one actor keep their order, and a backlog only delays its own lane.
-/// Thread-safe.
+/// Queues the messages that need their node's <see cref="SerializerTurn"/>, the <see cref="WaitingObjects"/>, and those that must
+/// follow them. One thread at a time continues with them. Each lane has a queue, so messages to one actor keep their order, and a
+/// backlog only delays its own lane. Thread-safe.
 /// </summary>
 /// <param name="local">This node.</param>
 /// <param name="deadLetters">Gets the messages that are given up.</param>
@@ -20,8 +20,19 @@ internal sealed class SerializerOrder(LocalNode local, DeadLetterLog deadLetters
     private readonly ConditionalWeakTable<SerializerTurn, LaneQueues> _queues = [];
 
     /// <returns>False if the message needn't wait, so that the caller sends it.</returns>
-    public bool TryAdd(SerializerTurn turn, in Outgoing outgoing, int lane, bool needsTurn) =>
-        (needsTurn || !turn.Waiting.IsEmpty) && QueuesOf(turn).TryAdd(outgoing, lane, needsTurn);
+    public bool TryAdd(RemotePeer peer, in Outgoing outgoing, int lane, bool needsTurn)
+    {
+        if (peer.OverflowQueue.Limits.Objects.AreKept)
+            return QueuesOf(peer.Turn).TryAddObject(peer, outgoing, lane, needsTurn);
+        return (needsTurn || !peer.Turn.Waiting.IsEmpty) && QueuesOf(peer.Turn).TryAdd(outgoing, lane, needsTurn);
+    }
+
+    /// <summary>A message from a queue has reached the next stage. If the budget is full now, those behind it stay.</summary>
+    public void OnQueued(RemotePeer peer)
+    {
+        if (peer.OverflowQueue.Limits.Objects.AreKept)
+            QueuesOf(peer.Turn).Follow(peer);
+    }
 
     /// <summary>Makes dead letters of the messages that no thread has begun to serialize.</summary>
     public void GiveUp(SerializerTurn turn, Rejection why) => QueuesOf(turn).GiveUp(why);
@@ -34,6 +45,30 @@ internal sealed class SerializerOrder(LocalNode local, DeadLetterLog deadLetters
     private sealed class LaneQueues(LocalNode local, DeadLetterLog deadLetters, SerializerTurn turn, MessageSender next)
         : OutgoingQueues<int>(local, deadLetters, turn.Waiting, maximumServed: 1)
     {
+        private readonly DeadLetterLog _deadLetters = deadLetters;
+
+        // The peer whose backlog stalls the lanes.
+        private volatile RemotePeer? _full;
+
+        public void Follow(RemotePeer peer)
+        {
+            if (_full == peer)
+                return;
+            peer.OverflowQueue.Limits.Objects.ResumeWith(Resume);
+            _full = peer;
+        }
+
+        public bool TryAddObject(RemotePeer peer, in Outgoing outgoing, int lane, bool needsTurn)
+        {
+            Follow(peer);
+            var isBackedUp = peer.IsBackedUp(lane);
+            var isExpendable = lane != LaneIds.Control && outgoing.Message is not ISystemMessage;
+            if (!isExpendable || !(isBackedUp || MustFollow(lane)) || peer.OverflowQueue.Limits.RefusalOfObject() is not { } why)
+                return TryAdd(outgoing, lane, needsTurn || isBackedUp);
+            _deadLetters.Reject(outgoing.Message, outgoing.Sender, outgoing.Recipient, why);
+            return true;
+        }
+
         public bool TryAdd(in Outgoing outgoing, int lane, bool needsTurn)
         {
             // The last message of an actor must not overtake the others.
@@ -45,6 +80,10 @@ internal sealed class SerializerOrder(LocalNode local, DeadLetterLog deadLetters
 
         // Later messages may refer to an actor that a deployment creates.
         protected override bool IsUrgent(int key) => key == Deployments;
+
+        protected override bool MustStall(int key) => key != Deployments && _full?.IsBackedUp(key) == true;
+
+        protected override void OnEmpty() => _full = null;
 
         protected override void Continue(in Outgoing message) => next.ContinueInTurn(message);
 

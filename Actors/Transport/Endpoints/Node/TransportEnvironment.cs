@@ -24,6 +24,8 @@ internal sealed record TransportEnvironment
     /// <summary>The memory that .NET may use, in bytes. A container limits it.</summary>
     public long Heap { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
+    public Collector Collector { get; init; } = new();
+
     /// <summary>Called before a buffer for messages is allocated. Specs throw exceptions there.</summary>
     public Action? BeforeAllocation { get; init; }
 

@@ -1,0 +1,44 @@
+using ActorUdp.Endpoints;
+
+namespace ActorUdp.Remote.Messages;
+
+/// <summary>
+/// Whether the objects of this process stay below a part of its heap. Only a collection tells them from garbage, so one runs when
+/// both together have reached that level. Thread-safe.
+/// </summary>
+internal sealed class HeapLevel(TransportEnvironment environment, double part)
+{
+    // The level is exceeded by at most this part of the heap, until the next collection shows that.
+    private const int PartBetweenCollections = 16;
+
+    private readonly Lock _lock = new();
+    private readonly long _level = (long)(environment.Heap * part);
+    private bool _wasBelow;
+
+    // The allocated bytes of the process from which the last result is too old.
+    private long _validUntil;
+
+    public bool IsBelow => environment.Collector.InUse < _level || IsBelowWithoutGarbage();
+
+    /// <summary>Many objects have become garbage.</summary>
+    public void OnReleased()
+    {
+        lock (_lock)
+            _validUntil = _wasBelow ? _validUntil : 0;
+    }
+
+    private bool IsBelowWithoutGarbage()
+    {
+        lock (_lock)
+        {
+            if (environment.Collector.Allocated < _validUntil)
+                return _wasBelow;
+            environment.Collector.Collect();
+            _wasBelow = environment.Collector.InUse < _level;
+
+            // A heap that stays full must not be collected all the time.
+            _validUntil = environment.Collector.Allocated + (environment.Heap / (_wasBelow ? PartBetweenCollections : 1));
+            return _wasBelow;
+        }
+    }
+}

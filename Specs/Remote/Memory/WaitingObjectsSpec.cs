@@ -1,0 +1,128 @@
+using System.Collections.Concurrent;
+using ActorUdp.Remote.Messages;
+
+namespace ActorUdp.Specs.Remote;
+
+/// <summary>A backlog beyond the budget costs no message while the heap has room, as with DotNetty.</summary>
+public sealed class WaitingObjectsSpec : HeapNodesSpec
+{
+    private const int Heap = 8 << 20;
+    private const int Size = 20_000;
+
+    // Twice the heap.
+    private const int Messages = 2 * Heap / Size;
+
+    // The node doesn't become unreachable on a busy machine.
+    private const string Settings = $"{UdpOnly}actor-udp.unreachable-timeout = 1 m";
+
+    private static readonly string _document = new('x', Size);
+
+    private readonly FixedUse _heap = new();
+    private readonly Firewall _firewall = new();
+    private readonly RemoteNode _sender;
+    private readonly RemoteNode _late;
+    private readonly ConcurrentQueue<DeadLetter> _deadLetters;
+
+    public WaitingObjectsSpec()
+    {
+        _sender = Start(Settings, new() { Heap = Heap, Collector = _heap });
+        _late = Start(Settings, new() { Network = _firewall.Network });
+        _deadLetters = Collect<DeadLetter>(_sender);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    public async Task A_burst_of_twice_the_heap_arrives_in_order_although_answers_are_late(bool isArray, bool isConnected)
+    {
+        var probe = _late.Probe("store");
+        if (isConnected)
+            await _sender.Reaches(_late);
+        _firewall.IsClosed = true;
+
+        var store = Send(_late, Messages, isArray);
+        await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.Objects.AreKept, () => "No objects wait.");
+        Assert.InRange(BudgetOf(_sender).Sending.Used, 0, Heap / 2);
+        _firewall.IsClosed = false;
+
+        await Arrive(probe, Messages);
+        Assert.Empty(_deadLetters);
+        await Eventually.Holds(() => !store.Peer.OverflowQueue.Limits.Objects.AreKept, () => "Objects still wait.");
+    }
+
+    [Fact]
+    public async Task A_full_heap_refuses_new_messages_and_keeps_those_that_wait()
+    {
+        var probe = _late.Probe("store");
+        var store = await Stall();
+
+        _heap.Bytes = Heap;
+        store.Tell(new Page(-1, _document));
+        _heap.Bytes = 0;
+        _firewall.IsClosed = false;
+
+        await Arrive(probe, Messages);
+        Assert.Equal(-1, ((Page)Assert.Single(_deadLetters).Message).Number);
+    }
+
+    [Fact]
+    public async Task A_silent_node_gives_up_its_objects_if_one_that_answers_needs_the_heap()
+    {
+        var healthy = Start(Settings);
+        var probe = healthy.Probe("store");
+        await _sender.Reaches(healthy);
+        var store = await Stall();
+        await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.IsSilent, () => "The node isn't silent.");
+
+        _heap.Bytes = Heap * 11 / 16;
+        _sender.Provider.ResolveActorRef($"{healthy.Address}/system/store").Tell(new byte[Heap / 4]);
+
+        await probe.ExpectMsgAsync<byte[]>(Patience);
+        await Eventually.Holds(() => !store.Peer.HasUnserialized, () => "The silent node keeps its objects.");
+        Assert.All(_deadLetters, letter => Assert.Equal(_late.Address, letter.Recipient.Path.Address));
+    }
+
+    [Fact]
+    public async Task A_node_that_stops_reports_its_objects()
+    {
+        await Stall();
+
+        await _sender.System.Terminate();
+
+        // The send queue's messages are reported in the log.
+        Assert.InRange(_deadLetters.Count, Messages * 3 / 4, Messages);
+    }
+
+    private static async Task Arrive(TestProbe probe, int count)
+    {
+        for (var number = 0; number < count; number++)
+        {
+            var message = await probe.ExpectMsgAsync<object>(Patience);
+            Assert.Equal(number, message is Page page ? page.Number : BitConverter.ToInt32((byte[])message));
+        }
+    }
+
+    private async Task<UdpActorRef> Stall()
+    {
+        await _sender.Reaches(_late);
+        _firewall.IsClosed = true;
+        var store = Send(_late, Messages, isArray: false);
+        await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.Objects.AreKept, () => "No objects wait.");
+        return store;
+    }
+
+    private UdpActorRef Send(RemoteNode to, int count, bool isArray)
+    {
+        var store = (UdpActorRef)_sender.Provider.ResolveActorRef($"{to.Address}/system/store");
+        for (var number = 0; number < count; number++)
+        {
+            var bytes = new byte[Size];
+            BitConverter.TryWriteBytes(bytes, number);
+            store.Tell(isArray ? bytes : new Page(number, _document));
+        }
+        return store;
+    }
+
+    public sealed record Page(int Number, string Text);
+}
