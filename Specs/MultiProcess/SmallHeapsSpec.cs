@@ -126,13 +126,13 @@ public sealed class SmallHeapsSpec(ITestOutputHelper output)
         paused.Resume();
 
         // 4. Account for all messages.
+        output.WriteLine(small.Errors);
         var ofSmall = await Settled(small, own, paused);
         var ofHealthy = await Settled(healthy, others, recipient: null);
         if (pausedNodes > 0)
             await Settled(paused, addresses[2], small);
         output.WriteLine($"Sent: {ofSmall.Values.Sum(tally => tally.Sent)}");
         output.WriteLine($"Received: {ofHealthy.Values.Sum(tally => tally.Answered)}");
-        output.WriteLine(small.Errors);
         AssertComplete(ofSmall, others, small);
         AssertComplete(ofHealthy, own, healthy);
         Assert.Equal(2, (int)(await Ask(small, "tally"))["members"]!);

@@ -61,15 +61,17 @@ internal sealed class SendMemory(long limit, Action? beforeAllocation)
     /// <summary>Whether a message fits without the reserve.</summary>
     public bool Admits(long size) => InReserve + size <= 0;
 
+    /// <summary>Giving way takes time, and the heap must hold the old and the new messages until then. That has this limit.</summary>
+    public bool IsWithinMargin(long size) => Used + size <= limit + (2 * _reserve);
+
     /// <summary>Whether a message for a peer that answers fits, if the silent peers give way.</summary>
     /// <param name="size">The message.</param>
     /// <param name="own">What its peer has already.</param>
     /// <param name="silent">What silent peers have.</param>
     public bool AdmitsBefore(long size, long own, long silent)
     {
-        // Giving way takes time, and the heap must hold both until then.
         var used = Used;
-        if (used > limit && used + size > limit + (2 * _reserve))
+        if (used > limit && !IsWithinMargin(size))
             return false;
         var free = limit - Math.Max(Lent, used - silent);
         if (size <= free - _reserve)

@@ -84,6 +84,29 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
     }
 
     [Fact]
+    public async Task A_few_messages_for_a_late_node_stay_beside_one_that_has_filled_the_heap()
+    {
+        var firewall = new Firewall();
+        var other = Start(Settings, new() { Network = firewall.Network });
+        var probe = other.Probe("store");
+        await _sender.Reaches(other);
+        await Stall();
+        firewall.IsClosed = true;
+        var store = (UdpActorRef)_sender.Provider.ResolveActorRef($"{other.Address}/system/store");
+        store.Tell("first");
+        await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.IsSilent, () => "The node isn't silent.");
+
+        // A large message of a third node takes the rest of the budget.
+        _heap.Bytes = Heap;
+        BudgetOf(_sender).Sending.Lent = Heap / 16;
+        store.Tell("second");
+        firewall.IsClosed = false;
+
+        await probe.ExpectMsgAsync("first", Patience);
+        await probe.ExpectMsgAsync("second", Patience);
+    }
+
+    [Fact]
     public async Task A_node_that_stops_reports_its_objects()
     {
         await Stall();

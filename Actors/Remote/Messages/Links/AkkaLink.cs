@@ -335,7 +335,8 @@ internal sealed class AkkaLink(
         queue.Limits.IsSilent = isSilent;
         if (!isSilent || peers.Memory.Missing == 0)
             return;
-        queue.GiveWay(peers.Memory.Missing);
+        if (!queue.Limits.MayAnswer || peers.Memory.IsNextToGiveWay(queue.Limits))
+            queue.GiveWay(peers.Memory.Missing);
 
         // A send queue can only be given up as a whole. A lost system message would quarantine the node.
         var isUnreachable = Link.Connection.State == OutboundState.Suspended;
@@ -346,7 +347,7 @@ internal sealed class AkkaLink(
     private void Remove(RemotePeer peer)
     {
         peers.Remove(peer);
-        peer.OverflowQueue.Limits.EndTurn(hasBacklog: false);
+        peer.OverflowQueue.Limits.EndTurn(hasRecords: false, hasObjects: false);
         flows.OnRetired(peer);
     }
 

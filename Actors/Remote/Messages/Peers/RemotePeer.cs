@@ -152,7 +152,7 @@ internal sealed class RemotePeer : KnownPeer
     public void ResumeObjects()
     {
         if (OverflowQueue.Limits.Objects.AreKept)
-            OverflowQueue.Limits.EndTurn(hasBacklog: HasWaiting || HasUnserialized);
+            OverflowQueue.Limits.EndTurn(HasWaiting, HasUnserialized);
     }
 
     /// <summary>Refuses further messages, unless some wait. Called by the sender's turn.</summary>

@@ -7,16 +7,20 @@ namespace ActorUdp.Remote.Messages;
 /// <summary>Applies the rules of the <see cref="SendMemory"/> to the messages that wait for all peers. Thread-safe.</summary>
 /// <remarks>
 /// <b>A full budget costs no message while the heap really has room.</b> The messages then wait as <see cref="WaitingObjects"/>.
-/// An answer may only be late, so that also holds for silent peers. But they leave more of the heap free, and they give way.
+/// An answer may only be late, so that also holds for silent peers. But they leave more of the heap free, and they give way:
+/// one after the other, in the order in which they have become silent. A few messages always stay.
 /// </remarks>
 internal sealed class WaitingMemory(LocalNode local)
 {
     // Giving up a connection's messages must free at least this part of what is missing.
     private const int WorthwhilePart = 32;
 
+    // Up to this part of the budget, a backlog is too small to matter.
+    private const int SmallPart = 256;
+
     private readonly Lock _lock = new();
 
-    // Replaced under the lock.
+    // Replaced under the lock. Each has the order in which its peers were added.
     private volatile WaitingMessages[] _silent = [];
     private volatile WaitingMessages[] _withObjects = [];
     private long _givenUp;
@@ -57,6 +61,11 @@ internal sealed class WaitingMemory(LocalNode local)
 
     // The rest is for what arrives, and for the collector's work.
     private HeapLevel ForAnswering => field ??= new(local.Services.Environment, part: 3 / 4.0);
+
+    public bool IsSmall(long backlog) => backlog <= Budget.Limit / SmallPart;
+
+    /// <summary>Whether a silent peer is the next one that gives way.</summary>
+    public bool IsNextToGiveWay(WaitingMessages peer) => Array.Find(_silent, static silent => silent.HasMuch) == peer;
 
     /// <summary>Whether the heap has room for another message beyond the budget.</summary>
     public bool HasHeapFor(WaitingMessages peer)
@@ -120,6 +129,7 @@ internal sealed class WaitingMemory(LocalNode local)
     {
         ForAll.OnReleased();
         ForAnswering.OnReleased();
+        WakeSilent();
     }
 
     /// <summary>Counts messages from when they are given up until their dead letters are published.</summary>
@@ -129,6 +139,8 @@ internal sealed class WaitingMemory(LocalNode local)
 
     private bool TryAdmit(long size, WaitingMessages peer)
     {
+        if (IsSmall(peer.Bytes + size) && peer.MayAnswer && (Budget.IsWithinMargin(size) || ForAnswering.IsBelow))
+            return true;
         if (peer.IsSilent && IsCrowded)
             return false;
         if (Budget.Admits(size))

@@ -18,6 +18,7 @@ internal sealed class WaitingMessages(
     private long _bytes;
     private int _unpublished;
     private volatile bool _isSilent;
+    private volatile bool _hasObjects;
 
     /// <summary>What waits outside the send queues.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
@@ -46,20 +47,17 @@ internal sealed class WaitingMessages(
     /// <summary>Whether the peer is connected, and no answer is overdue.</summary>
     public bool TakesMessages => !IsSilent && peer.Snapshot.Answers;
 
-    /// <summary>Whether the peer answers, or is still expected to. A limit that the user has set counts all that waits.</summary>
-    public bool MayHaveObjects
-    {
-        get
-        {
-            var known = peer.Snapshot;
-            if (HasOwnLimit || known.IsPortClosed || known.IsPlain)
-                return false;
-            return known.Answers || known.IsFirstDial;
-        }
-    }
+    /// <summary>Whether the peer isn't known to be unreachable. Its answer may be overdue.</summary>
+    public bool MayAnswer => peer.Snapshot is { IsPortClosed: false } known && (known.Answers || known.IsFirstDial);
+
+    /// <summary>A limit that the user has set counts all that waits, so it allows no objects.</summary>
+    public bool MayHaveObjects => MayAnswer && !HasOwnLimit && !peer.Snapshot.IsPlain;
 
     /// <summary>Whether the objects that wait may stay. Otherwise, each one must fit into the budget.</summary>
-    public bool KeepsObjects => Objects.AreKept && MayHaveObjects && (TakesMessages || !memory.IsCrowded);
+    public bool KeepsObjects => Objects.AreKept && MayHaveObjects && !(IsSilent && memory.IsCrowded && memory.IsNextToGiveWay(this));
+
+    /// <summary>Whether giving up what waits outside the send queues would help other peers.</summary>
+    public bool HasMuch => !memory.IsSmall(Bytes) || _hasObjects;
 
     // Otherwise, the node's limit is stricter, and knows which messages share an array.
     private bool HasOwnLimit => Limit < memory.Budget.Limit;
@@ -121,12 +119,14 @@ internal sealed class WaitingMessages(
         : new(UnsentReason.QueueFull, "too many messages already wait for this node, and this process's memory is nearly full");
 
     /// <summary>The sender's turn has moved what it could.</summary>
-    /// <param name="hasBacklog">Whether messages still wait outside the send queues.</param>
-    public void EndTurn(bool hasBacklog)
+    /// <param name="hasRecords">Whether the overflow queue still has messages.</param>
+    /// <param name="hasObjects">Whether messages wait that aren't serialized yet.</param>
+    public void EndTurn(bool hasRecords, bool hasObjects)
     {
         if (!Objects.AreKept)
             return;
-        if (!hasBacklog)
+        _hasObjects = hasObjects;
+        if (!hasRecords && !hasObjects)
             memory.OnDrained(this);
         Objects.Resume();
     }

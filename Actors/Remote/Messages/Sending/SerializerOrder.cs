@@ -47,6 +47,9 @@ internal sealed class SerializerOrder(LocalNode local, DeadLetterLog deadLetters
     {
         private readonly DeadLetterLog _deadLetters = deadLetters;
 
+        // The lanes whose queues have stalled. The others take messages also while the heap is full. Guarded by the lock.
+        private readonly HashSet<int> _long = [];
+
         // The peer whose backlog stalls the lanes.
         private volatile RemotePeer? _full;
 
@@ -62,8 +65,8 @@ internal sealed class SerializerOrder(LocalNode local, DeadLetterLog deadLetters
         {
             Follow(peer);
             var isBackedUp = peer.IsBackedUp(lane);
-            var isExpendable = lane != LaneIds.Control && outgoing.Message is not ISystemMessage;
-            if (!isExpendable || !(isBackedUp || MustFollow(lane)) || peer.OverflowQueue.Limits.RefusalOfObject() is not { } why)
+            var needsRoom = outgoing.Message is not ISystemMessage && (isBackedUp || IsLong(lane));
+            if (!needsRoom || peer.OverflowQueue.Limits.RefusalOfObject() is not { } why)
                 return TryAdd(outgoing, lane, needsTurn || isBackedUp);
             _deadLetters.Reject(outgoing.Message, outgoing.Sender, outgoing.Recipient, why);
             return true;
@@ -81,11 +84,27 @@ internal sealed class SerializerOrder(LocalNode local, DeadLetterLog deadLetters
         // Later messages may refer to an actor that a deployment creates.
         protected override bool IsUrgent(int key) => key == Deployments;
 
-        protected override bool MustStall(int key) => key != Deployments && _full?.IsBackedUp(key) == true;
+        protected override bool MustStall(int key)
+        {
+            if (key == Deployments || _full?.IsBackedUp(key) != true)
+                return false;
+            _long.Add(key);
+            return true;
+        }
 
         protected override void OnEmpty() => _full = null;
 
         protected override void Continue(in Outgoing message) => next.ContinueInTurn(message);
+
+        private bool IsLong(int lane)
+        {
+            lock (turn.Waiting.Lock)
+            {
+                if (!HasQueue(lane))
+                    _long.Remove(lane);
+                return _long.Contains(lane);
+            }
+        }
 
         private bool MustFollow(int key)
         {
