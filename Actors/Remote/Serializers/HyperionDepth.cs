@@ -98,8 +98,14 @@ internal sealed class HyperionDepth(ExtendedActorSystem system, int maximumSize)
 
         private readonly ConcurrentDictionary<Type, bool> _isFlat = new();
 
-        public new bool Equals(object? x, object? y) =>
-            ReferenceEquals(x, y) || (x is not null && x.GetType() == y?.GetType() && IsFlat(x) && x.Equals(y));
+        public new bool Equals(object? x, object? y)
+        {
+            if (ReferenceEquals(x, y))
+                return true;
+            if (x is null || x.GetType() != y?.GetType())
+                return false;
+            return IsFlat(x) && x.Equals(y);
+        }
 
         public int GetHashCode(object obj) => IsFlat(obj) ? obj.GetHashCode() : RuntimeHelpers.GetHashCode(obj);
 

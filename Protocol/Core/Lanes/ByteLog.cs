@@ -33,7 +33,7 @@ internal sealed class ByteLog
     private const int MaximumSpareSegments = 1_024;
 
     // A log takes messages below this size, whatever the other logs of the node hold.
-    private const int LeastCapacity = SegmentState.MaximumSize;
+    public const int LeastCapacity = SegmentState.MaximumSize;
 
     private readonly Lock _lock = new();
     private readonly long _capacity;

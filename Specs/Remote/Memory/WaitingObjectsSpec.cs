@@ -67,24 +67,23 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
     }
 
     [Fact]
-    public async Task A_silent_node_gives_up_its_objects_if_one_that_answers_needs_the_heap()
+    public async Task A_silent_node_gives_up_its_objects_if_a_large_message_needs_the_heap()
     {
-        var healthy = Start(Settings);
-        var probe = healthy.Probe("store");
-        await _sender.Reaches(healthy);
         var store = await Stall();
         await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.IsSilent, () => "The node isn't silent.");
+        Assert.Empty(_deadLetters);
 
         _heap.Bytes = Heap * 11 / 16;
-        _sender.Provider.ResolveActorRef($"{healthy.Address}/system/store").Tell(new byte[Heap / 4]);
+        BudgetOf(_sender).Sending.Lent = Heap / 16;
 
-        await probe.ExpectMsgAsync<byte[]>(Patience);
-        await Eventually.Holds(() => !store.Peer.HasUnserialized, () => "The silent node keeps its objects.");
-        Assert.All(_deadLetters, letter => Assert.Equal(_late.Address, letter.Recipient.Path.Address));
+        await Eventually.Holds(() => _deadLetters.Count >= Messages * 3 / 4, () => $"It has given up {_deadLetters.Count}.");
+        Assert.True(store.Peer.Snapshot.Answers);
     }
 
-    [Fact]
-    public async Task A_few_messages_for_a_late_node_stay_beside_one_that_has_filled_the_heap()
+    [Theory]
+    [InlineData(Heap / 16)]
+    [InlineData(Heap / 4)]
+    public async Task A_few_messages_for_a_late_node_stay_beside_one_that_has_filled_the_heap(int received)
     {
         var firewall = new Firewall();
         var other = Start(Settings, new() { Network = firewall.Network });
@@ -98,7 +97,7 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
 
         // A large message of a third node takes the rest of the budget.
         _heap.Bytes = Heap;
-        BudgetOf(_sender).Sending.Lent = Heap / 16;
+        BudgetOf(_sender).Sending.Lent = received;
         store.Tell("second");
         firewall.IsClosed = false;
 

@@ -137,9 +137,18 @@ internal sealed class WaitingMemory(LocalNode local)
 
     private void WakeSilent() => Array.ForEach(_silent, static silent => silent.Wake());
 
+    private bool HasRoomForFew(long size, WaitingMessages peer)
+    {
+        // As much as each of its lanes may always have.
+        var backlog = peer.Bytes + size;
+        if (backlog <= ByteLog.LeastCapacity)
+            return true;
+        return IsSmall(backlog) && (Budget.IsWithinMargin(size) || ForAnswering.IsBelow);
+    }
+
     private bool TryAdmit(long size, WaitingMessages peer)
     {
-        if (IsSmall(peer.Bytes + size) && peer.MayAnswer && (Budget.IsWithinMargin(size) || ForAnswering.IsBelow))
+        if (peer.MayAnswer && HasRoomForFew(size, peer))
             return true;
         if (peer.IsSilent && IsCrowded)
             return false;
