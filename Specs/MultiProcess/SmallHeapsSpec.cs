@@ -60,27 +60,33 @@ public sealed class SmallHeapsSpec(ITestOutputHelper output)
     /// <summary>Waits until each message of a process has arrived, or is reported.</summary>
     /// <param name="process">The sender.</param>
     /// <param name="nodes">Its nodes.</param>
-    /// <param name="recipient">Counts the arrivals, because its answers may be lost; null: answers count.</param>
-    private static async Task<Dictionary<int, HeapTally>> Settled(NodeProcess process, string[] nodes, NodeProcess? recipient)
+    /// <param name="recipient">Its recipient.</param>
+    /// <param name="mayLoseAnswers">Whether the recipient counts the arrivals. Otherwise, answers count.</param>
+    private static async Task<Dictionary<int, HeapTally>> Settled(
+        NodeProcess process, string[] nodes, NodeProcess recipient, bool mayLoseAnswers = true)
     {
         using var timeout = new CancellationTokenSource(_patience);
         while (true)
         {
             var tallies = (await Ask(process, "tally"))["tallies"].Deserialize<Dictionary<int, HeapTally>>()!;
-            foreach (var (port, count) in recipient is null ? [] : await Arrived(recipient, nodes))
+            foreach (var (port, count) in mayLoseAnswers ? await Arrived(recipient, nodes) : [])
                 tallies[port] = tallies[port] with { Arrived = count };
             if (tallies.Values.All(tally => tally.IsSettled))
                 return tallies;
             var open = tallies.Where(tally => !tally.Value.IsSettled);
-            Assert.False(timeout.IsCancellationRequested, $"{process.Name}: {string.Join(", ", open)}\n{process.Errors}");
+            var logs = $"{process.Errors}\n{recipient.Name}:\n{recipient.Errors}";
+            Assert.False(timeout.IsCancellationRequested, $"{process.Name}: {string.Join(", ", open)}\n{logs}");
             await Task.Delay(200);
         }
     }
 
     private static void AssertComplete(Dictionary<int, HeapTally> tallies, string[] targets, NodeProcess sender)
     {
-        foreach (var tally in targets.Select(target => tallies.GetValueOrDefault(Address.Parse(target).Port!.Value, new())))
-            Assert.True(tally.IsComplete, $"{sender.Name}: {tally}\n{sender.Errors}");
+        foreach (var target in targets)
+        {
+            var tally = tallies.GetValueOrDefault(Address.Parse(target).Port!.Value, new());
+            Assert.True(tally.IsComplete, $"{sender.Name} to {target}: {tally}\n{sender.Errors}");
+        }
     }
 
     private async Task Run(int heap)
@@ -126,9 +132,8 @@ public sealed class SmallHeapsSpec(ITestOutputHelper output)
         paused.Resume();
 
         // 4. Account for all messages.
-        output.WriteLine(small.Errors);
         var ofSmall = await Settled(small, own, paused);
-        var ofHealthy = await Settled(healthy, others, recipient: null);
+        var ofHealthy = await Settled(healthy, others, small, mayLoseAnswers: false);
         if (pausedNodes > 0)
             await Settled(paused, addresses[2], small);
         output.WriteLine($"Sent: {ofSmall.Values.Sum(tally => tally.Sent)}");

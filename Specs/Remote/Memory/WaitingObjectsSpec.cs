@@ -67,6 +67,21 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
     }
 
     [Fact]
+    public async Task A_node_that_has_confirmed_nothing_of_its_backlog_leaves_more_of_the_heap()
+    {
+        // The first dial isn't overdue, however long it takes.
+        _firewall.IsClosed = true;
+        var store = Send(_late, Messages, isArray: false);
+        await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.Objects.AreKept, () => "No objects wait.");
+
+        _heap.Bytes = Heap * 11 / 16;
+        store.Tell(new Page(-1, _document));
+
+        await Eventually.Holds(() => !_deadLetters.IsEmpty, () => "The message waits.");
+        Assert.Equal(-1, ((Page)Assert.Single(_deadLetters).Message).Number);
+    }
+
+    [Fact]
     public async Task A_silent_node_gives_up_its_objects_if_a_large_message_needs_the_heap()
     {
         var store = await Stall();

@@ -333,6 +333,7 @@ internal sealed class AkkaLink(
         var queue = peer.OverflowQueue;
         var isSilent = Link.Route.State != RouteState.Plain && !peer.Snapshot.IsFirstDial && Link.Connection.IsOverdue(now);
         queue.Limits.IsSilent = isSilent;
+        queue.Limits.NoteConfirmed(Link.Connection);
         if (!isSilent || peers.Memory.Missing == 0)
             return;
         if (!queue.Limits.MayAnswer || peers.Memory.IsNextToGiveWay(queue.Limits))

@@ -11,6 +11,9 @@ internal sealed class HeapLevel(TransportEnvironment environment, double part)
     // The level is exceeded by at most this part of the heap, until the next collection shows that.
     private const int PartBetweenCollections = 16;
 
+    // A heap that stays full must not be collected all the time. .NET has to collect it about this often, too.
+    private const int PartWhileFull = 4;
+
     private readonly Lock _lock = new();
     private readonly long _level = (long)(environment.Heap * part);
     private bool _wasBelow;
@@ -19,6 +22,9 @@ internal sealed class HeapLevel(TransportEnvironment environment, double part)
     private long _validUntil;
 
     public bool IsBelow => environment.Collector.InUse < _level || IsBelowWithoutGarbage();
+
+    /// <summary>Whether the heap is below the level if so many bytes don't count. It collects nothing.</summary>
+    public bool IsBelowWithout(long bytes) => environment.Collector.InUse - bytes < _level;
 
     /// <summary>Many objects have become garbage.</summary>
     public void OnReleased()
@@ -35,9 +41,7 @@ internal sealed class HeapLevel(TransportEnvironment environment, double part)
                 return _wasBelow;
             environment.Collector.Collect();
             _wasBelow = environment.Collector.InUse < _level;
-
-            // A heap that stays full must not be collected all the time.
-            _validUntil = environment.Collector.Allocated + (environment.Heap / (_wasBelow ? PartBetweenCollections : 1));
+            _validUntil = environment.Collector.Allocated + (environment.Heap / (_wasBelow ? PartBetweenCollections : PartWhileFull));
             return _wasBelow;
         }
     }

@@ -68,14 +68,19 @@ internal sealed class WaitingMemory(LocalNode local)
     public bool IsNextToGiveWay(WaitingMessages peer) => Array.Find(_silent, static silent => silent.HasMuch) == peer;
 
     /// <summary>Whether the heap has room for another message beyond the budget.</summary>
-    public bool HasHeapFor(WaitingMessages peer)
+    /// <param name="peer">Its peer.</param>
+    /// <param name="size">Its bytes, which are on the heap already; 0 for an object.</param>
+    public bool HasHeapFor(WaitingMessages peer, long size)
     {
         if (ForAll.IsBelow)
             return true;
         if (!peer.TakesMessages)
             return false;
         WakeSilent();
-        return ForAnswering.IsBelow;
+
+        // A single message only stays until it is sent.
+        var isSingle = IsSmall(peer.AllBytes);
+        return ForAnswering.IsBelow || (isSingle && ForAnswering.IsBelowWithout(size));
     }
 
     /// <summary>Whether memory is missing, and giving up so many bytes would help.</summary>
@@ -143,7 +148,9 @@ internal sealed class WaitingMemory(LocalNode local)
         var backlog = peer.Bytes + size;
         if (backlog <= ByteLog.LeastCapacity)
             return true;
-        return IsSmall(backlog) && (Budget.IsWithinMargin(size) || ForAnswering.IsBelow);
+
+        // A large message that is received takes no room from these.
+        return IsSmall(backlog) && (Budget.IsWithinMargin(size - Budget.Lent) || ForAnswering.IsBelow);
     }
 
     private bool TryAdmit(long size, WaitingMessages peer)
@@ -156,7 +163,7 @@ internal sealed class WaitingMemory(LocalNode local)
             return true;
 
         // The bytes of this message exist already. Later ones of its lane stay objects.
-        if (size <= Budget.Limit && peer.MayHaveObjects && HasHeapFor(peer))
+        if (size <= Budget.Limit && peer.MayHaveObjects && HasHeapFor(peer, size))
         {
             if (peer.Objects.TryBegin())
                 _withObjects = [.. _withObjects, peer];

@@ -19,6 +19,10 @@ internal sealed class WaitingMessages(
     private int _unpublished;
     private volatile bool _isSilent;
     private volatile bool _hasObjects;
+    private volatile bool _confirmsBacklog;
+
+    // What the peer had confirmed when its backlog began.
+    private long _confirmedBefore;
 
     /// <summary>What waits outside the send queues.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
@@ -44,8 +48,8 @@ internal sealed class WaitingMessages(
 
     public WaitingObjects Objects { get; } = new();
 
-    /// <summary>Whether the peer is connected, and no answer is overdue.</summary>
-    public bool TakesMessages => !IsSilent && peer.Snapshot.Answers;
+    /// <summary>Whether the peer is connected, no answer is overdue, and it has begun to confirm its backlog, if it has one.</summary>
+    public bool TakesMessages => !IsSilent && peer.Snapshot.Answers && (_confirmsBacklog || memory.IsSmall(AllBytes));
 
     /// <summary>Whether the peer isn't known to be unreachable. Its answer may be overdue.</summary>
     public bool MayAnswer => peer.Snapshot is { IsPortClosed: false } known && (known.Answers || known.IsFirstDial);
@@ -114,9 +118,18 @@ internal sealed class WaitingMessages(
     }
 
     /// <summary>Returns why one more object can't wait behind the others; null if it can.</summary>
-    public Rejection? RefusalOfObject() => peer.Snapshot.IsPlain || memory.HasHeapFor(this)
+    public Rejection? RefusalOfObject() => peer.Snapshot.IsPlain || memory.HasHeapFor(this, size: 0)
         ? null
         : new(UnsentReason.QueueFull, "too many messages already wait for this node, and this process's memory is nearly full");
+
+    /// <summary>Called in each turn of the sender. A peer that has stopped needs a while to become silent, but confirms nothing.</summary>
+    public void NoteConfirmed(OutboundConnection connection)
+    {
+        var confirmed = connection.Transfer.Delivered;
+        if (connection.IsDrained)
+            _confirmedBefore = confirmed;
+        _confirmsBacklog = confirmed != _confirmedBefore;
+    }
 
     /// <summary>The sender's turn has moved what it could.</summary>
     /// <param name="hasRecords">Whether the overflow queue still has messages.</param>
