@@ -16,12 +16,16 @@ internal sealed class HeapLevel(TransportEnvironment environment, double part)
 
     private readonly Lock _lock = new();
     private readonly long _level = (long)(environment.Heap * part);
+
+    // What the last collection has left.
+    private long _live;
     private bool _wasBelow;
 
-    // The allocated bytes of the process from which the last result is too old.
+    // The allocated bytes of the process from which that is too old.
     private long _validUntil;
 
-    public bool IsBelow => environment.Collector.InUse < _level || IsBelowWithoutGarbage();
+    /// <param name="room">How many bytes must still fit below the level.</param>
+    public bool IsBelow(long room = 0) => environment.Collector.InUse + room < _level || LiveBytes(room) + room < _level;
 
     /// <summary>Whether the heap is below the level if so many bytes don't count. It collects nothing.</summary>
     public bool IsBelowWithout(long bytes) => environment.Collector.InUse - bytes < _level;
@@ -33,16 +37,17 @@ internal sealed class HeapLevel(TransportEnvironment environment, double part)
             _validUntil = _wasBelow ? _validUntil : 0;
     }
 
-    private bool IsBelowWithoutGarbage()
+    private long LiveBytes(long room)
     {
         lock (_lock)
         {
             if (environment.Collector.Allocated < _validUntil)
-                return _wasBelow;
+                return _live;
             environment.Collector.Collect();
-            _wasBelow = environment.Collector.InUse < _level;
+            _live = environment.Collector.InUse;
+            _wasBelow = _live + room < _level;
             _validUntil = environment.Collector.Allocated + (environment.Heap / (_wasBelow ? PartBetweenCollections : PartWhileFull));
-            return _wasBelow;
+            return _live;
         }
     }
 }

@@ -25,6 +25,9 @@ internal sealed class WaitingMemory(LocalNode local)
     private volatile WaitingMessages[] _withObjects = [];
     private long _givenUp;
 
+    // The largest message since nothing waited. Written under the lock.
+    private long _largest;
+
     public SendMemory Budget => field ??= local.Services.Memory.Sending;
 
     /// <summary>What waits outside the send queues.</summary>
@@ -38,7 +41,7 @@ internal sealed class WaitingMemory(LocalNode local)
             if (IsCrowded)
                 return Budget.Limit;
             var givenUp = Volatile.Read(ref _givenUp);
-            if (Budget.HasRoomFor(-givenUp) || (Budget.Lent == 0 && ForAll.IsBelow))
+            if (Budget.HasRoomFor(-givenUp) || (Budget.Lent == 0 && ForAll.IsBelow(Room)))
                 return 0;
             return Math.Max(0, Budget.InReserve - givenUp);
         }
@@ -52,7 +55,7 @@ internal sealed class WaitingMemory(LocalNode local)
             if (_withObjects is [])
                 return false;
             var isNeeded = Budget.Lent > 0 || Array.Exists(_withObjects, static peer => peer.TakesMessages);
-            return isNeeded && !ForAll.IsBelow;
+            return isNeeded && !ForAll.IsBelow(Room);
         }
     }
 
@@ -61,6 +64,9 @@ internal sealed class WaitingMemory(LocalNode local)
 
     // The rest is for what arrives, and for the collector's work.
     private HeapLevel ForAnswering => field ??= new(local.Services.Environment, part: 3 / 4.0);
+
+    // The application needs the memory for its next large messages, and so does a large one that arrives.
+    private long Room => Math.Max(2 * Volatile.Read(ref _largest), Budget.Lent);
 
     public bool IsSmall(long backlog) => backlog <= Budget.Limit / SmallPart;
 
@@ -72,7 +78,7 @@ internal sealed class WaitingMemory(LocalNode local)
     /// <param name="size">Its bytes, which are on the heap already; 0 for an object.</param>
     public bool HasHeapFor(WaitingMessages peer, long size)
     {
-        if (ForAll.IsBelow)
+        if (ForAll.IsBelow(Room))
             return true;
         if (!peer.TakesMessages)
             return false;
@@ -80,7 +86,7 @@ internal sealed class WaitingMemory(LocalNode local)
 
         // A single message only stays until it is sent.
         var isSingle = IsSmall(peer.AllBytes);
-        return ForAnswering.IsBelow || (isSingle && ForAnswering.IsBelowWithout(size));
+        return ForAnswering.IsBelow(Room) || (isSingle && ForAnswering.IsBelowWithout(size));
     }
 
     /// <summary>Whether memory is missing, and giving up so many bytes would help.</summary>
@@ -94,6 +100,8 @@ internal sealed class WaitingMemory(LocalNode local)
         lock (_lock)
         {
             var size = record.Size - (Budget.Shared.Contains(record.Payload) ? record.Payload.Length : 0);
+            if (size <= Budget.Limit)
+                Volatile.Write(ref _largest, Budget.Waiting == 0 ? size : Math.Max(_largest, size));
             if (!isForced && !TryAdmit(size, peer))
                 return RefusalOf(size);
             Budget.Shared.Add(record.Payload);
@@ -150,7 +158,7 @@ internal sealed class WaitingMemory(LocalNode local)
             return true;
 
         // A large message that is received takes no room from these.
-        return IsSmall(backlog) && (Budget.IsWithinMargin(size - Budget.Lent) || ForAnswering.IsBelow);
+        return IsSmall(backlog) && (Budget.IsWithinMargin(size - Budget.Lent) || ForAnswering.IsBelow());
     }
 
     private bool TryAdmit(long size, WaitingMessages peer)
