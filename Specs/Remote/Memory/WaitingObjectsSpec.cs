@@ -121,6 +121,25 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
     }
 
     [Fact]
+    public async Task A_short_message_stays_behind_large_ones_that_have_filled_the_budget()
+    {
+        var probe = _late.Probe("store");
+        await _sender.Reaches(_late);
+        _firewall.IsClosed = true;
+        _heap.Bytes = Heap;
+        var store = _sender.Provider.ResolveActorRef($"{_late.Address}/system/store");
+        for (var number = 0; number < 6; number++)
+            store.Tell(new byte[Heap / 16]);
+
+        BudgetOf(_sender).Sending.Lent = Heap / 4;
+        store.Tell("last");
+        BudgetOf(_sender).Sending.Lent = 0;
+        _firewall.IsClosed = false;
+
+        await probe.FishForMessageAsync(message => message is "last", Patience);
+    }
+
+    [Fact]
     public async Task A_node_that_stops_reports_its_objects()
     {
         await Stall();

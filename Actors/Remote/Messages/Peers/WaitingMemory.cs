@@ -152,12 +152,10 @@ internal sealed class WaitingMemory(LocalNode local)
 
     private bool HasRoomForFew(long size, WaitingMessages peer)
     {
-        // As much as each of its lanes may always have.
-        var backlog = peer.Bytes + size;
+        // Large messages take no room from short ones, which always get as much as a lane.
+        var backlog = size + (size <= ByteLog.LeastCapacity ? peer.ShortBytes : peer.Bytes);
         if (backlog <= ByteLog.LeastCapacity)
             return true;
-
-        // A large message that is received takes no room from these.
         return IsSmall(backlog) && (Budget.IsWithinMargin(size - Budget.Lent) || ForAnswering.IsBelow());
     }
 

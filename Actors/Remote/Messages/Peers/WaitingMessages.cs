@@ -16,6 +16,7 @@ internal sealed class WaitingMessages(
     private const int PartWithObjects = 64;
 
     private long _bytes;
+    private long _shortBytes;
     private int _unpublished;
     private volatile bool _isSilent;
     private volatile bool _hasObjects;
@@ -27,7 +28,10 @@ internal sealed class WaitingMessages(
     /// <summary>What waits outside the send queues.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
-    /// <summary>The same with the send queues.</summary>
+    /// <summary>The part of <see cref="Bytes"/> in messages for which each lane always has room.</summary>
+    public long ShortBytes => Volatile.Read(ref _shortBytes);
+
+    /// <summary><see cref="Bytes"/> with the send queues.</summary>
     public long AllBytes => Bytes + (peer.Snapshot.Link?.Connection.AllQueuedBytes ?? 0);
 
     /// <summary>Whether messages were given up whose dead letters aren't published yet. The limits still count them.</summary>
@@ -113,7 +117,7 @@ internal sealed class WaitingMessages(
         }
         if (memory.TryReserve(record, this, isForced) is { } refusal)
             return refusal;
-        Interlocked.Add(ref _bytes, size);
+        Count(size, sign: 1);
         return null;
     }
 
@@ -149,7 +153,7 @@ internal sealed class WaitingMessages(
     {
         if (!Counts(record))
             return;
-        Interlocked.Add(ref _bytes, -record.Size);
+        Count(record.Size, sign: -1);
         memory.Release(record);
     }
 
@@ -215,6 +219,13 @@ internal sealed class WaitingMessages(
     private static bool Counts(in OutboundWireRecord record) => record is { HasMessage: true, IsSystem: false, Payload: not null };
 
     private static long CountedSize(in OutboundWireRecord record) => Counts(record) ? record.Size : 0;
+
+    private void Count(long size, int sign)
+    {
+        Interlocked.Add(ref _bytes, sign * size);
+        if (size <= ByteLog.LeastCapacity)
+            Interlocked.Add(ref _shortBytes, sign * size);
+    }
 
     private bool ExceedsOwnLimit(long size)
     {

@@ -68,6 +68,10 @@ internal sealed class SerializerOrder(LocalNode local, DeadLetterLog deadLetters
             var needsRoom = outgoing.Message is not ISystemMessage && (isBackedUp || IsLong(lane));
             if (!needsRoom || peer.OverflowQueue.Limits.RefusalOfObject() is not { } why)
                 return TryAdd(outgoing, lane, needsTurn || isBackedUp);
+
+            // It overtakes no object, and the budget may have room for its bytes.
+            if (!IsLong(lane))
+                return TryAdd(outgoing, lane, needsTurn);
             _deadLetters.Reject(outgoing.Message, outgoing.Sender, outgoing.Recipient, why);
             return true;
         }
