@@ -26,7 +26,7 @@ internal sealed class LosslessHandOff
 
     public LosslessHandOff(LocalNode local, UdpSettings settings, RemotePeers peers, ITraces? traces)
     {
-        var budget = new LeaveBudget(MonotonicNanos.ToNanos(settings.GracePeriod));
+        var budget = new LeaveBudget(MonotonicNanos.ToNanos(settings.GracePeriod), isGuess: !settings.IsGracePeriodSet);
         _local = local;
         _peers = peers;
         _traces = traces;
@@ -35,7 +35,7 @@ internal sealed class LosslessHandOff
         _neighbours = new(local, _members);
         _reports = new(local, budget);
         _leftovers = new(_singletons, _members, _reports);
-        _node = new(_filters, _singletons, _members, _neighbours, _reports, _armedRelays);
+        _node = new(local, _filters, _singletons, _members, _neighbours, _reports, _armedRelays);
         _leave = new(_node, _members, budget, ActorInternals.Watch, settings.WaitsForBacklogs);
         _departure = new(local, _leave);
         local.System.ActorPipelineResolver.Register(_leftovers);

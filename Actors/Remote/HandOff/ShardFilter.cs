@@ -18,6 +18,7 @@ internal sealed class ShardFilter(
     // Null: the entity has finished. Timers and replies may keep it busy later, but those aren't requests.
     private readonly Dictionary<IActorRef, FamilyDrain?> _drains = [];
     private Families<IActorRef>? _families;
+    private Intakes? _intakes;
     private long? _since;
     private Type? _ordinary;
     private bool _hasTimedOut;
@@ -149,9 +150,15 @@ internal sealed class ShardFilter(
             if (!_drains.TryGetValue(entity, out var drain) || (drain is null && kept > 0))
                 _drains[entity] = drain = new(now) { IsEndless = leave.Unfinished.Contains(entity) };
             if (drain?.IsOver(_families.Look([entity], now), now) == false)
+            {
                 waits = true;
+                if (!leave.WaitsLong)
+                    (_intakes ??= new(reports)).Limit(entity, until: _since!.Value + leave.DrainTime, now);
+            }
             else if (kept == 0)
+            {
                 _drains[entity] = null;
+            }
         }
         return waits;
     }

@@ -102,6 +102,37 @@ internal static class ActorInternals
         return (left is [var one] && IsOwn(one, stopped.Self) ? 0 : left.Length, WritesOf(instance));
     }
 
+    /// <summary>
+    /// Makes dead letters of the requests in an actor's stashes, between two of its messages. Akka's own messages stay, and those
+    /// from the actor or its descendants.
+    /// </summary>
+    /// <param name="actor">The actor.</param>
+    /// <param name="onDropped">Gets their number on the actor's thread, unless there were none.</param>
+    public static void DropRequests(IActorRef actor, Action<int> onDropped)
+    {
+        if (actor is not ActorRefWithCell { Underlying: ActorCell { IsTerminated: false } cell })
+            return;
+        _ = Task.Factory.StartNew(Drop, CancellationToken.None, TaskCreationOptions.None, cell.TaskScheduler);
+
+        void Drop()
+        {
+            List<Envelope> dropped = [];
+            foreach (var messages in StashesOf(ActorOf(cell)).Distinct().Select(one => MessagesOf(one)))
+            {
+                var kept = messages.ToLookup(envelope => !IsRequest(envelope, actor));
+                messages.Clear();
+                foreach (var envelope in kept[true])
+                    messages.AddLast(envelope);
+                dropped.AddRange(kept[false]);
+            }
+            var letters = cell.System.DeadLetters;
+            foreach (var envelope in dropped)
+                letters.Tell(new DeadLetter(envelope.Message, TracedSender.Remove(envelope.Sender) ?? letters, actor), ActorRefs.NoSender);
+            if (dropped.Count > 0)
+                onDropped(dropped.Count);
+        }
+    }
+
     /// <summary>Begins to watch entities or singletons that move.</summary>
     public static Families<IActorRef> Watch() => new(ChildrenOf, actor => LoadOf(actor));
 
@@ -195,6 +226,18 @@ internal static class ActorInternals
         if (Array.Find(stashes, stash => stash is not AbstractStash && IsOfAkka(stash.GetType())) is { } wrapper)
             return FirstStashed(wrapper);
         return stashes.OfType<AbstractStash>().Select(FirstIn).FirstOrDefault(first => first is not null);
+    }
+
+    /// <param name="owner">An actor, or the stash of a persistent actor, which wraps two others.</param>
+    private static IEnumerable<AbstractStash> StashesOf(object? owner) => owner is null ? [] : FieldsOf(owner.GetType())
+        .Select(field => field.GetValue(owner)).OfType<IStash>().Where(stash => stash is AbstractStash || IsOfAkka(stash.GetType()))
+        .SelectMany(stash => stash is AbstractStash plain ? [plain] : StashesOf(stash));
+
+    private static bool IsRequest(Envelope envelope, IActorRef actor)
+    {
+        var sender = TracedSender.Remove(envelope.Sender);
+        var isOfFamily = actor.Equals(sender) || AncestorsOf(sender).Contains(actor);
+        return !isOfFamily && !IsOfAkka(envelope.Message.GetType());
     }
 
     private static StashedMessage? FirstIn(AbstractStash stash)

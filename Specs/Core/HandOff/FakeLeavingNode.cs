@@ -39,6 +39,8 @@ internal sealed class FakeLeavingNode : ILeavingNode<string>, IOwnMember
     public int LeaversAhead { get; set; }
     public bool IsAnnounced { get; set; } = true;
     public bool ProxiesAwaitExit { get; set; }
+    public bool CanAskLate { get; set; } = true;
+    public RemovalNews RemovalNews { get; set; } = RemovalNews.Unknown;
     public bool IsProxyHolding { get; set; }
     public bool SharesReplicator { get; set; }
     public bool RemembersEntities { get; set; }
@@ -48,6 +50,11 @@ internal sealed class FakeLeavingNode : ILeavingNode<string>, IOwnMember
     {
     }
 
+    public void LimitIntake(IEnumerable<string> actors, long until)
+    {
+    }
+
+    public void AskForRemoval() => Actions.Add("ask for removal");
     public void Begin() => Actions.Add("begin");
     public void MoveShards() => Actions.Add("move");
     public void MoveLastShards() => Actions.Add("move last");

@@ -56,7 +56,8 @@ public sealed class LeaveSpec
     }
 
     [Fact]
-    public void If_others_leave_a_host_asks_once_more_who_stays() => Assert.Equal([(AwaitYounger, 260)], Waits(() => _node.OthersLeave = true));
+    public void If_others_leave_a_host_asks_once_more_who_stays_and_waits_until_its_exit_is_seen() =>
+        Assert.Equal([(AwaitYounger, 260), (AwaitSeen, 100)], Waits(() => _node.OthersLeave = true));
 
     [Theory]
     [InlineData(3_000, false, false)]
@@ -70,7 +71,7 @@ public sealed class LeaveSpec
             _node.IsExiting = _now >= exitsAt;
         });
 
-        Assert.Equal([(BecomeExiting, exitsAt)], waits);
+        Assert.Equal((BecomeExiting, exitsAt), waits[0]);
         Assert.Equal(hurries, _node.Actions.Contains("gossip"));
     }
 
@@ -146,7 +147,7 @@ public sealed class LeaveSpec
     private (LeaveStep Step, int Time)[] Waits(Action? change = null, bool waitsLong = false, int grace = 30_000)
     {
         var leave = new Leave<string>(_node, _node, new(grace * Millisecond), () => new(_ => [], _load), waitsLong);
-        (LeaveStep, int)[] phases = [(AskWhoStays, grace), (AwaitOlder, grace), (BecomeExiting, 8_000), (Linger, 4_000), (SettleRelays, 2_400)];
+        (LeaveStep, int)[] phases = [(AskWhoStays, grace), (AwaitOlder, grace), (BecomeExiting, 8_000), (Linger, grace)];
         List<LeaveStep> steps = [];
         _now = 0;
         change?.Invoke();

@@ -17,7 +17,7 @@ public sealed class FilterFaultSpec
         await nodes.StartLoad();
         var filter = (ProxyFilter)MailboxFilter.Of(nodes.Proxy)!;
         cluster.Leave("a");
-        Assert.True(await cluster.Pass(TimeSpan.FromSeconds(5), () => filter.IsHolding));
+        Assert.True(await cluster.Pass(TimeSpan.FromSeconds(5), () => filter.AwaitsHandOver));
         await cluster.Pass(TimeSpan.FromMilliseconds(60));
         cluster.OnStep = null;
 

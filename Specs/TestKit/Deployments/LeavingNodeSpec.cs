@@ -204,11 +204,9 @@ public sealed class LeavingNodeSpec
         await using var cluster = await Start("akka.cluster.sharding.remember-entities = on");
         foreach (var node in (string[])["c", "a"])
         {
-            var own = Cluster.Get(cluster.Network[node].System);
             cluster.Leave(node);
-            Assert.True(await cluster.Pass(TimeSpan.FromSeconds(15), () => own.IsTerminated));
-            Assert.False(await cluster.Pass(TimeSpan.FromSeconds(3.5), () => !cluster.Network[node].IsRunning));
             await cluster.AllHaveLeft();
+            Assert.All(cluster.Staying, other => Assert.Equal(cluster.Staying.Count, cluster[other].State.Members.Count));
         }
     }
 

@@ -10,7 +10,6 @@ internal sealed class Departure(LocalNode local, Leave<IActorRef> leave)
 {
     private const string Shards = "actor-udp-shards", Singletons = "actor-udp-singletons", Relays = "actor-udp-relays";
     private const string TaskName = "actor-udp-hand-off";
-    private const long RelayLimit = 2 * MonotonicNanos.PerSecond;
 
     private readonly Lock _lock = new();
     private int _isPrepared;
@@ -27,7 +26,7 @@ internal sealed class Departure(LocalNode local, Leave<IActorRef> leave)
         var total = leave.Budget.Total;
         ShutdownInternals.AddPhase(Shutdown, Shards, CoordinatedShutdown.PhaseClusterShardingShutdownRegion, total);
         ShutdownInternals.AddPhase(Shutdown, Singletons, CoordinatedShutdown.PhaseClusterLeave, total);
-        ShutdownInternals.AddPhase(Shutdown, Relays, CoordinatedShutdown.PhaseActorSystemTerminate, RelayLimit);
+        ShutdownInternals.AddPhase(Shutdown, Relays, CoordinatedShutdown.PhaseActorSystemTerminate, total);
         Shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, TaskName, () =>
         {
             leave.Budget.Begin(Now);
@@ -36,8 +35,7 @@ internal sealed class Departure(LocalNode local, Leave<IActorRef> leave)
         AddSteps(Shards, LeaveStep.AskWhoStays, total);
         AddSteps(Singletons, LeaveStep.AwaitOlder, total);
         AddSteps(CoordinatedShutdown.PhaseClusterExiting, LeaveStep.BecomeExiting);
-        AddSteps(CoordinatedShutdown.PhaseClusterShutdown, LeaveStep.Linger);
-        AddSteps(Relays, LeaveStep.SettleRelays);
+        AddSteps(Relays, LeaveStep.Linger, total);
     }
 
     /// <summary>Waits for a task during a shutdown, as long as the grace period allows.</summary>

@@ -5,9 +5,12 @@ namespace ActorUdp.Remote.HandOff;
 
 /// <summary>Connects the <see cref="Leave{TActor}"/> with this node's filters and singletons. It decides nothing. Owned by that leave.</summary>
 internal sealed class LeavingNode(
-    Filters filters, LocalSingletons singletons, Membership members, Neighbours neighbours, LossReports reports, IEnumerable<Relay> armed)
-    : ILeavingNode<IActorRef>
+    LocalNode local, Filters filters, LocalSingletons singletons, Membership members, Neighbours neighbours, LossReports reports,
+    IEnumerable<Relay> armed) : ILeavingNode<IActorRef>
 {
+    private readonly Intakes _intakes = new(reports);
+    private Task<object>[] _removalAnswers = [];
+
     // As they were when the shutdown began. The roles are those of regions with shards.
     private List<RegionFilter> _regions = [];
     private string?[] _regionRoles = [];
@@ -58,11 +61,20 @@ internal sealed class LeavingNode(
 
     public bool ProxiesAwaitExit => _proxiesAwaitExit;
 
-    public bool IsProxyHolding => filters.All<ProxyFilter>().Any(proxy => proxy.IsHolding);
+    public bool CanAskLate => singletons.Own.All(manager => MailboxFilter.Of(manager.Actor) is { IsAside: false });
+
+    public bool IsProxyHolding => filters.All<ProxyFilter>().Any(proxy => proxy.AwaitsHandOver);
 
     public bool SharesReplicator => filters.All<ReplicatorFilter>().Any() && members.Others().Any(other => other.Status == MemberStatus.Up);
 
     public bool RemembersEntities => _remembersEntities;
+
+    public RemovalNews RemovalNews => true switch
+    {
+        _ when Array.Exists(_removalAnswers, answer => !answer.IsCompleted) => RemovalNews.Owed,
+        _ when Array.TrueForAll(_removalAnswers, answer => Neighbours.Says(answer, LeaveQuestions.Hold)) => RemovalNews.Seen,
+        _ => RemovalNews.Unknown,
+    };
 
     public bool AreRelaysSettled => armed.All(relay => relay.IsSettled);
 
@@ -89,17 +101,19 @@ internal sealed class LeavingNode(
         _moving.ForEach(region => region.MoveShards());
     }
 
+    public void LimitIntake(IEnumerable<IActorRef> actors, long until)
+    {
+        foreach (var actor in actors)
+            _intakes.Limit(actor, until, local.Clock.Now.Value);
+    }
+
     public void MoveLastShards()
     {
         foreach (var region in _regions.Except(_moving))
             region.MoveShards();
     }
 
-    public void Announce(bool holdsProxies)
-    {
-        var canAskLate = singletons.Own.All(manager => MailboxFilter.Of(manager.Actor) is { IsAside: false });
-        _silent = neighbours.AskAll(holdsProxies || !canAskLate ? HoldAsync : AnnounceAsync);
-    }
+    public void Announce(bool holdsProxies) => _silent = neighbours.AskAll(holdsProxies ? HoldAsync : AnnounceAsync);
 
     public void OnUnconfirmed(long waited)
     {
@@ -110,6 +124,9 @@ internal sealed class LeavingNode(
     }
 
     public void Gossip() => members.Gossip(withNews: neighbours.Leavers);
+
+    public void AskForRemoval() => _removalAnswers =
+        [.. members.Others().Where(neighbours.Stays).Select(member => neighbours.Ask(member.Address, LeaveQuestions.Removed))];
 
     public void FinishRelays()
     {
@@ -125,18 +142,24 @@ internal sealed class LeavingNode(
     private IEnumerable<string?> MovingRolesOf(IEnumerable<LocalSingletons.Manager> managers) =>
         managers.Select(manager => manager.Role).Distinct().Where(neighbours.AnyStays);
 
-    private bool IsOnItsWay(string? role)
+    private bool IsOnItsWay(string? role) => Ranks.IsOnItsWay([.. RanksOf(role, other => other.IsOlderThan(members.Cluster.SelfMember))]);
+
+    private IEnumerable<Member> LeaversAheadOf(string? role) => Ranks.LeaversAhead(RanksOf(role, members.Cluster.SelfMember.IsOlderThan));
+
+    private IEnumerable<Rank<Member>> RanksOf(string? role, Func<Member, bool> includes)
     {
-        var older = members.WithRole(role).Where(member => member.IsOlderThan(members.Cluster.SelfMember)).ToList();
-        if (filters.All<NodeFilter>().SelectMany(node => node.Hosts).Any(older.Contains))
-            return true;
-        return older.Count > 0 && older.TrueForAll(member => member.Status is MemberStatus.Leaving or MemberStatus.Exiting);
+        var hosts = filters.All<NodeFilter>().SelectMany(node => node.Hosts).ToHashSet();
+        return members.WithRole(role).Where(includes).Order(Member.AgeOrdering)
+            .Select(member => new Rank<Member>(member, CourseOf(member), hosts.Contains(member)));
     }
 
-    private IEnumerable<Member> LeaversAheadOf(string? role) => members.WithRole(role)
-        .Where(member => member.Status is MemberStatus.Up or MemberStatus.Leaving && members.Cluster.SelfMember.IsOlderThan(member))
-        .Order(Member.AgeOrdering)
-        .TakeWhile(member => member.Status == MemberStatus.Leaving || !neighbours.Stays(member));
+    private MemberCourse CourseOf(Member member) => member.Status switch
+    {
+        MemberStatus.Up => neighbours.Stays(member) ? MemberCourse.Stays : MemberCourse.WillLeave,
+        MemberStatus.Leaving => MemberCourse.Leaving,
+        MemberStatus.Exiting => MemberCourse.Exiting,
+        _ => MemberCourse.Absent,
+    };
 
     private Task AnnounceAsync(Address member) => neighbours.Ask(member, LeaveQuestions.Exits);
 

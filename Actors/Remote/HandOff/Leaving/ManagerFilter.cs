@@ -11,6 +11,7 @@ internal sealed class ManagerFilter(
     : MailboxFilter(filters, manager)
 {
     private readonly Families<IActorRef> _families = ActorInternals.Watch();
+    private readonly Intakes _intakes = new(reports);
     private IEnumerable<Address> _silent = [];
     private HandOver? _handOver;
 
@@ -36,7 +37,11 @@ internal sealed class ManagerFilter(
         var now = Now.Value;
         var silent = _silent.FirstOrDefault();
         if (MayWait && !_handOver!.IsOver(isConfirmed: silent is null, _families.Look(Singleton, now), now))
+        {
+            foreach (var singleton in Singleton)
+                _intakes.Limit(singleton, _handOver.End, now);
             return;
+        }
 
         // The proxies' questions may only wait in the singleton's mailbox.
         if (silent is not null && Singleton.All(singleton => ActorInternals.LoadOf(singleton).Queued == 0))

@@ -26,9 +26,9 @@ internal sealed class Membership(LocalNode local) : IOwnMember
 
     /// <summary>
     /// Whether no other node can be counting down to start this node's actors. An exiting node is removed without being downed,
-    /// as soon as it is unreachable.
+    /// as soon as it is unreachable. Other leavers may be unreachable because they have ended.
     /// </summary>
-    public bool MayWait => IsUp || (!Cluster.IsTerminated && HasLeft && AreAllReachable);
+    public bool MayWait => IsUp || (!Cluster.IsTerminated && HasLeft && !IsStuck);
 
     public bool IsExiting => Cluster.SelfMember.Status == MemberStatus.Exiting;
 
@@ -75,6 +75,10 @@ internal sealed class Membership(LocalNode local) : IOwnMember
         return _last.Where(member => HasRole(member, role));
     }
 
+    /// <summary>The other members that are Leaving or Exiting.</summary>
+    public IEnumerable<Member> OtherLeavers() => Cluster.State.Members.Where(
+        member => member.Status is MemberStatus.Leaving or MemberStatus.Exiting && member.Address != Cluster.SelfAddress);
+
     /// <summary>The member at an address, unless it is exiting or down.</summary>
     public Member? Find(Address address) => Cluster.State.Members.FirstOrDefault(
         member => member.Address == address && member.Status is MemberStatus.Up or MemberStatus.Leaving);
@@ -89,7 +93,7 @@ internal sealed class Membership(LocalNode local) : IOwnMember
     /// <param name="withNews">Members that are about to change their own status.</param>
     public void Gossip(IEnumerable<Member> withNews)
     {
-        _hasHurried |= !IsExiting;
+        _hasHurried |= Leaves && !IsExiting;
         var state = Cluster.State;
         var daemon = local.System.ActorSelection(FailoverInternals.ClusterDaemon);
         var changing = withNews.ToHashSet();

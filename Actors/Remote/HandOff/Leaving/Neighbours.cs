@@ -15,12 +15,15 @@ internal sealed class Neighbours(LocalNode local, Membership members)
 
     public bool HaveAnswered => _answers.Values.All(answer => answer.IsCompleted);
 
-    /// <summary>The members that have said that they leave, also if they have ended since.</summary>
-    public IEnumerable<Member> Leavers => _answers.Keys.Where(member => !Stays(member));
+    /// <summary>The other members that are leaving or exiting, and those that have said that they leave, also if they have ended.</summary>
+    public IEnumerable<Member> Leavers => _answers.Keys.Where(member => !Stays(member)).Union(members.OtherLeavers());
 
     /// <summary>Whether a member hasn't said that it leaves.</summary>
-    public bool Stays(Member member) => _answers.GetValueOrDefault(member) is not
-    { IsCompletedSuccessfully: true, Result: ActorIdentity { MessageId: LeaveQuestions.Leaves } };
+    public bool Stays(Member member) => !Says(_answers.GetValueOrDefault(member), LeaveQuestions.Leaves);
+
+    /// <summary>Whether an answer has arrived, and has an ID.</summary>
+    public static bool Says(Task<object>? answer, string id) =>
+        answer is { IsCompletedSuccessfully: true, Result: ActorIdentity identity } && id.Equals(identity.MessageId);
 
     /// <param name="role">Null or empty: any.</param>
     public bool AnyStays(string? role = null) => members.Others(role).Any(Stays);

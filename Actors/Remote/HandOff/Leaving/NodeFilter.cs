@@ -10,13 +10,17 @@ internal sealed class NodeFilter(Filters filters, IActorRef self, Leave<IActorRe
 {
     // The singleton is null for the announcement of an exit.
     private readonly Dictionary<(Address Host, string? Singleton), (IActorRef Sender, Task Held)> _open = [];
+
+    // The members that wait until this node has seen their removal.
+    private readonly Dictionary<Address, IActorRef> _exited = [];
+    private long _gossipAt = long.MinValue;
     private volatile ImmutableList<Member> _hosts = [];
     private volatile ImmutableList<Member> _lateHosts = [];
 
     /// <summary>The members that have announced their exit, and aren't exiting yet. Any thread.</summary>
     public IEnumerable<Member> Hosts => _hosts.Where(host => host.Equals(members.Find(host.Address)));
 
-    protected override bool IsWaiting => _open.Count > 0;
+    protected override bool IsWaiting => _open.Count + _exited.Count > 0;
 
     // If both became Exiting together, the next manager might ask this node for the singleton, and wait for the margin.
     private bool ExitsFirst => leave.IsReadyToExit && singletons.Managers.Any() && members.Find(members.Cluster.SelfAddress) is not null;
@@ -33,6 +37,8 @@ internal sealed class NodeFilter(Filters filters, IActorRef self, Leave<IActorRe
             sender.Tell(new ActorIdentity(members.Leaves ? LeaveQuestions.Leaves : question, Self), Self);
             return false;
         }
+        if (question == LeaveQuestions.Removed)
+            return !_exited.TryAdd(members.AddressOf(sender), sender);
         var isTaken = question is LeaveQuestions.Exits or LeaveQuestions.Hold ? TryNoteExit(question, sender) : TryHoldNow(question, sender);
         return !isTaken;
     }
@@ -49,12 +55,31 @@ internal sealed class NodeFilter(Filters filters, IActorRef self, Leave<IActorRe
             _open.Remove(question);
             Answer(sender);
         }
+        if (_exited.Count > 0)
+            AnswerRemoved();
     }
 
     protected override void GiveUp()
     {
-        foreach (var (sender, _) in _open.Values)
+        foreach (var sender in _open.Values.Select(open => open.Sender).Concat(_exited.Values))
             Answer(sender);
+    }
+
+    private void AnswerRemoved()
+    {
+        // A node that has left has no shards that store anything.
+        var hasLeft = members.HasLeft || members.Cluster.IsTerminated;
+        foreach (var (address, sender) in _exited.Where(one => hasLeft || !members.IsMember(one.Key)).ToArray())
+        {
+            _exited.Remove(address);
+            Answer(sender);
+        }
+
+        // Until then, the node can't end. Akka would send most of its gossip to it.
+        if (hasLeft || Now.Value < _gossipAt || members.Cluster.State.Leader != members.Cluster.SelfAddress)
+            return;
+        _gossipAt = Now.Value + HandOffLimits.QuestionInterval;
+        members.Gossip(withNews: []);
     }
 
     private void Answer(IActorRef sender) => sender.Tell(new ActorIdentity(LeaveQuestions.Hold, Self), Self);

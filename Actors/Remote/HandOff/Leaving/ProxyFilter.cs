@@ -19,6 +19,9 @@ internal sealed class ProxyFilter(
     // For each node that leaves: whether it still waits for this proxy.
     private readonly Dictionary<Address, bool> _leaving = [];
     private volatile bool _isHolding;
+
+    // Whether the last known host has left in order. After a crash, the singleton only returns when the margin is over.
+    private volatile bool _isHandedOver;
     private bool _isFencing, _holdsForSingleton;
     private long _searchAt = long.MinValue, _gossipAt = long.MaxValue;
     private IActorRef? _last;
@@ -29,8 +32,8 @@ internal sealed class ProxyFilter(
 
     public Relay Relay => relay;
 
-    /// <summary>Any thread.</summary>
-    public bool IsHolding => _isHolding;
+    /// <summary>Whether it holds messages until a hand-over has ended. Any thread.</summary>
+    public bool AwaitsHandOver => _isHolding && _isHandedOver;
 
     protected override bool IsWaiting => !relay.IsOn && (_hold.IsActive || _isStale);
 
@@ -97,6 +100,8 @@ internal sealed class ProxyFilter(
         var hostWaits = state == SingletonHost.Leaves && _leaving[host!];
         _hold.Update(state, Held.Count, isNeeded: hostWaits && Filters.All<RegionFilter>().Any(region => region.IsDraining), now);
         (_isStale, _last) = (false, singleton ?? _last);
+        if (state != SingletonHost.Unknown)
+            _isHandedOver = state != SingletonHost.Stays;
         var holds = _hold.IsHolding && next is not null;
         if (!holds)
             EndHold(hasSingleton: singleton is not null);
@@ -190,6 +195,7 @@ internal sealed class ProxyFilter(
                 break;
             case ClusterEvent.MemberRemoved removed:
                 _leaving.Remove(removed.Member.Address);
+                _isHandedOver &= removed.PreviousStatus != MemberStatus.Down;
                 break;
             case Terminated { AddressTerminated: false } stopped when stopped.ActorRef.Equals(_last):
                 _last = null;
@@ -205,7 +211,9 @@ internal sealed class ProxyFilter(
         (_leaving[node], _isStale) = (waits, true);
 
         // At the exit of the previous host, the proxy forgets the singleton, even if that is already the next one.
-        if (!_hold.IsActive || (_last is not null && members.AddressOf(_last) == node))
+        var isHost = _last is not null && members.AddressOf(_last) == node;
+        _isHandedOver |= isHost;
+        if (!_hold.IsActive || isHost)
             _hold.OnStep(Now.Plus(waits ? leave.Budget.Total : 0));
     }
 

@@ -39,6 +39,9 @@ internal static class HandOffLimits
     /// <summary>How long a persistent entity may delay its own passivation, in nanoseconds.</summary>
     public const long Passivation = 8 * MonotonicNanos.PerSecond;
 
+    /// <summary>How long a node that has exited waits for its relays, in nanoseconds.</summary>
+    public const long Relays = 1_600 * MonotonicNanos.PerMillisecond;
+
     /// <summary>How many messages a relay or a singleton's proxy holds back. It is Akka's default for a region.</summary>
     public const int Held = 100_000;
 

@@ -11,6 +11,9 @@ internal sealed class HandOver(long askedAt)
 
     public long AskedAt { get; } = askedAt;
 
+    /// <summary>When the singleton's time ends, unless its last messages are still on their way.</summary>
+    public long End => _worksSince + HandOffLimits.Brief;
+
     /// <param name="isConfirmed">Whether all proxies have answered. Their questions wait in the singleton's mailbox.</param>
     /// <param name="work">That of the singleton.</param>
     /// <param name="now">The current time.</param>
@@ -22,6 +25,6 @@ internal sealed class HandOver(long askedAt)
         // A slow network takes nothing from the singleton's time.
         if (!isConfirmed && work is { HasRequests: false, Backlog: 0 })
             _worksSince = now;
-        return now - _worksSince >= HandOffLimits.Brief || now - AskedAt >= HandOffWait.Fence.Limit();
+        return now >= End || now - AskedAt >= HandOffWait.Fence.Limit();
     }
 }

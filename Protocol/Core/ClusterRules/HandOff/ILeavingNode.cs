@@ -31,8 +31,20 @@ internal interface IOwnMember
 /// <param name="Regions">How long Akka lets a region hand its shards off.</param>
 /// <param name="Singletons">How long Akka lets singletons stop.</param>
 /// <param name="Exit">How long a member usually stays Leaving.</param>
-/// <param name="Removal">How long others may need to see the removal of a member that has exited.</param>
+/// <param name="Removal">How long others usually need to see the removal of a member that has exited.</param>
 internal readonly record struct AkkasLeaveTimes(long Regions, long Singletons, long Exit, long Removal);
+
+/// <summary>What the members that stay have said about the removal of a node that has exited.</summary>
+internal enum RemovalNews
+{
+    /// <summary>One of them will answer when it has seen the removal.</summary>
+    Owed,
+
+    /// <summary>All have answered, but one doesn't know the question.</summary>
+    Unknown,
+
+    Seen,
+}
 
 /// <summary>What a <see cref="Leave{TActor}"/> sees of its node, and does with it. A successor is a staying node with the role.</summary>
 internal interface ILeavingNode<TActor>
@@ -42,7 +54,7 @@ internal interface ILeavingNode<TActor>
 
     bool AnyMemberStays { get; }
 
-    /// <summary>Whether another member has said that it leaves, too.</summary>
+    /// <summary>Whether another member is leaving or exiting, or has said that it leaves.</summary>
     bool OthersLeave { get; }
 
     bool AnyActorHasSuccessor { get; }
@@ -90,13 +102,19 @@ internal interface ILeavingNode<TActor>
     /// <summary>Whether proxies hold messages until this node has exited.</summary>
     bool ProxiesAwaitExit { get; }
 
-    /// <summary>Whether a proxy of this node holds messages.</summary>
+    /// <summary>Whether each singleton's manager can ask the proxies for their last messages when it is about to stop.</summary>
+    bool CanAskLate { get; }
+
+    /// <summary>Whether a proxy of this node holds messages for a singleton that its host hands over.</summary>
     bool IsProxyHolding { get; }
 
     /// <summary>Whether it has a replicator on which other members count.</summary>
     bool SharesReplicator { get; }
 
     bool RemembersEntities { get; }
+
+    /// <summary>The answers to <see cref="AskForRemoval"/>.</summary>
+    RemovalNews RemovalNews { get; }
 
     bool AreRelaysSettled { get; }
 
@@ -109,6 +127,9 @@ internal interface ILeavingNode<TActor>
     /// <summary>Moves the shards that have a successor.</summary>
     void MoveShards();
 
+    /// <summary>Applies the <see cref="Intake{TActor}"/> to actors that have until a time.</summary>
+    void LimitIntake(IEnumerable<TActor> actors, long until);
+
     void MoveLastShards();
 
     void Announce(bool holdsProxies);
@@ -118,6 +139,8 @@ internal interface ILeavingNode<TActor>
 
     /// <summary>Exchanges gossip with the members that may have another state.</summary>
     void Gossip();
+
+    void AskForRemoval();
 
     void FinishRelays();
 }

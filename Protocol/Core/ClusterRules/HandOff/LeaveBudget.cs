@@ -5,7 +5,8 @@ namespace ActorUdp.Protocol;
 /// follow. So ActorUdp gets no node killed. Pure, and thread-safe. Nanoseconds.
 /// </summary>
 /// <param name="total">The grace period.</param>
-internal sealed class LeaveBudget(long total)
+/// <param name="isGuess">Whether it is only assumed. It then limits the waits, but never takes the hand-off's own time.</param>
+internal sealed class LeaveBudget(long total, bool isGuess = false)
 {
     // Akka's leave and exit usually take 2 to 4 s.
     private const long UsualExit = 5 * MonotonicNanos.PerSecond;
@@ -13,12 +14,20 @@ internal sealed class LeaveBudget(long total)
 
     private readonly long _exit = Math.Min(UsualExit, total / 4 * 3);
     private long _beganAt = NotBegun;
+    private long _earliestEnd = NotBegun;
     private volatile bool _hasCutBacklog;
 
     public long Total { get; } = total;
 
     /// <summary>The shutdown has begun. Only the first call counts.</summary>
     public void Begin(long now) => Interlocked.CompareExchange(ref _beganAt, now, NotBegun);
+
+    /// <summary>A part of the hand-off begins. The process still lives, so a guess that leaves no time for it was too low.</summary>
+    public void OnHandOff(long now)
+    {
+        if (isGuess)
+            Volatile.Write(ref _earliestEnd, now + HandOffWait.Fence.Limit() + _exit);
+    }
 
     /// <summary>How long actors may still get.</summary>
     public long WorkTime(long now) => Left(now) - _exit;
@@ -58,6 +67,6 @@ internal sealed class LeaveBudget(long total)
     private long Left(long now)
     {
         var beganAt = Volatile.Read(ref _beganAt);
-        return beganAt == NotBegun ? Total : beganAt + Total - now;
+        return beganAt == NotBegun ? Total : Math.Max(beganAt + Total, Volatile.Read(ref _earliestEnd)) - now;
     }
 }

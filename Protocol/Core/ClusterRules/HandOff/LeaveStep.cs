@@ -21,6 +21,7 @@ internal enum LeaveStep
     /// <summary>Actors without a successor have run so far. They finish together, while they can still send to each other.</summary>
     WorkOffLast,
     DrainLast,
+    MoveLastShards,
     AkkaStopsRegions,
 
     /// <summary>A singleton moves to the next oldest node. If that one leaves meanwhile, Akka waits for the margin.</summary>
@@ -39,10 +40,10 @@ internal enum LeaveStep
 
     BecomeExiting,
 
-    /// <summary>A coordinator leaves this node out of its writes when its own node has seen that this one exits.</summary>
+    /// <summary>When the other members have seen that, a coordinator leaves this node out of its writes, and a manager takes over.</summary>
     AwaitSeen,
 
-    /// <summary>This node's proxies find the next singleton.</summary>
+    /// <summary>This node's proxies find the singletons that are being handed over.</summary>
     AwaitProxies,
 
     /// <summary>If proxies have held for the whole leave: the other actors keep the time that Akka's slower gossip would have taken.</summary>
@@ -51,8 +52,7 @@ internal enum LeaveStep
 
     /// <summary>The stores of remembered entities count on this node's replicator until they have seen its removal.</summary>
     Linger,
-    AkkaEndsCluster,
-
     SettleRelays,
+    FinishRelays,
     AkkaTerminates,
 }
