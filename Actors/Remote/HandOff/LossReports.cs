@@ -35,10 +35,17 @@ internal sealed class LossReports(LocalNode local, LeaveBudget budget)
 
     private string RemarkOn(HandOffWait wait)
     {
-        if (wait == HandOffWait.Drain && !local.Settings.WaitsForBacklogs)
-            return " ActorUdp waits at most 0.5 s for a moving actor, and longer with actor-udp.lossless-hand-off = on.";
-        if (!budget.IsUsedUp(local.Clock.Now.Value))
+        if (budget.IsUsedUp(local.Clock.Now.Value))
+            return RemarkOnGracePeriod();
+        if (wait != HandOffWait.Drain)
             return "";
+        return local.Settings.WaitsForBacklogs
+            ? " ActorUdp waits at most 3 s for an actor that gets no new requests, or begins no message. No setting raises that."
+            : " ActorUdp waits at most 0.5 s for a moving actor, and longer with actor-udp.lossless-hand-off = on.";
+    }
+
+    private string RemarkOnGracePeriod()
+    {
         var period = SettingUnits.Format(local.Settings.GracePeriod);
         return local.Settings.IsGracePeriodSet
             ? $" This node has used the time that actor-udp.grace-period = {period} allows for its actors."

@@ -1,5 +1,6 @@
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
+using Akka.Cluster;
 
 namespace ActorUdp.Remote.HandOff;
 
@@ -16,6 +17,9 @@ internal sealed class RegionFilter(
 
     private volatile bool _movesShards, _isLeaveKnown, _hasEnded;
     private bool _wasRegistered, _cannotWait;
+
+    // Whether a member was downed, and no coordinator is known since then.
+    private bool _followsCrash;
     private long? _shutdownAt, _moveTime;
 
     // The shards that wait for the coordinator, and since when there are so many.
@@ -162,6 +166,7 @@ internal sealed class RegionFilter(
             return false;
         var now = Now;
         _wasRegistered = _wasRegistered || Coordinator is not null;
+        _followsCrash = _followsCrash && Coordinator is null;
         switch (HandOffInternals.KindOf(message.GetType()))
         {
             case ShardingMessage.BeginHandOff:
@@ -201,6 +206,9 @@ internal sealed class RegionFilter(
                 // The shard may come back, and that is only believed after the answer to a question.
                 Self.Tell(new ShardEnded(Uri.UnescapeDataString(path.Name)), ActorRefs.NoSender);
                 return Moves.OnLast(envelope, beginsLeave: false, endsShard: true, now);
+            case ClusterEvent.MemberRemoved removed:
+                _followsCrash |= removed.PreviousStatus == MemberStatus.Down;
+                break;
             case not (ActorIdentity or Identify):
                 _ordinary = message.GetType();
                 break;
@@ -238,10 +246,11 @@ internal sealed class RegionFilter(
         && Fence.NumberOf(envelope.Message) is null
         && HandOffInternals.KindOf(envelope.Message.GetType()) != ShardingMessage.CurrentRegions;
 
-    // A coordinator that has lost its state answers, but doesn't know these shards.
+    // A coordinator that has lost its state answers, but doesn't know these shards. One that has crashed isn't on its way.
     private long MeasureIgnored(long now)
     {
-        var shards = _isLeaveKnown ? Unmoved.Count(shard => !shard.IsDraining) : 0;
+        var awaitsHandOver = !_isLeaveKnown && !_followsCrash && members.AreAllReachable;
+        var shards = _movesShards && !awaitsHandOver ? Unmoved.Count(shard => !shard.IsDraining) : 0;
         if (shards == 0 || shards != _ignored.Shards)
             _ignored = (shards, now);
         return now - _ignored.Since;

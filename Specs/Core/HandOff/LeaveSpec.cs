@@ -86,6 +86,36 @@ public sealed class LeaveSpec
     }
 
     [Theory]
+    [InlineData(500, 590)]
+    [InlineData(7_000, 7_090)]
+    [InlineData(20_000, 10_000)]
+    public void It_lingers_until_all_members_have_seen_its_removal(int seenAfter, int lingers)
+    {
+        _node.SharesReplicator = true;
+        _node.RemembersEntities = true;
+
+        var waits = Waits(() => _node.RemovalNews = _now < 100 + seenAfter ? RemovalNews.Owed : RemovalNews.Seen);
+
+        Assert.Equal([(AwaitSeen, 100), (Linger, lingers)], waits);
+    }
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void Only_a_grace_period_that_is_known_takes_the_time_of_the_hand_off(bool isGuess, bool isOver)
+    {
+        var budget = new LeaveBudget(10_000 * Millisecond, isGuess);
+        var leave = new Leave<string>(_node, _node, budget, () => new(_ => [], _load), waitsLong: false);
+        _node.UnmovedShards = 1;
+        budget.Begin(now: 0);
+
+        // The application's own task has taken 8 s.
+        leave.Begin(AskWhoStays, budget.Total, 8_000 * Millisecond);
+
+        Assert.Equal(isOver, leave.Poll(8_500 * Millisecond));
+    }
+
+    [Theory]
     [InlineData(false, 6_000, 9_000, true)]
     [InlineData(false, 6_000, 8_990, false)]
     [InlineData(false, 5_990, 9_000, false)]

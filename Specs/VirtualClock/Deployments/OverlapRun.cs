@@ -18,6 +18,13 @@ internal sealed class OverlapRun(Overlap overlap, SimulatedNetwork network)
 
     private static readonly TimeSpan _step = TimeSpan.FromMilliseconds(100);
 
+    private static readonly string[] _notedPhases =
+    [
+        CoordinatedShutdown.PhaseClusterShardingShutdownRegion, CoordinatedShutdown.PhaseClusterLeave,
+        CoordinatedShutdown.PhaseClusterExiting, CoordinatedShutdown.PhaseClusterShutdown,
+        CoordinatedShutdown.PhaseActorSystemTerminate,
+    ];
+
     private readonly Books _books = new(network);
     private readonly Random _load = new(network.Seed);
     private readonly List<string> _staying = [];
@@ -149,7 +156,8 @@ internal sealed class OverlapRun(Overlap overlap, SimulatedNetwork network)
 
     private void SendEntries()
     {
-        _accounts.Tell(_books.NewEntry($"{_load.Next(50)}"), ActorRefs.NoSender);
+        // Half of the entities are new.
+        _accounts.Tell(_books.NewEntry($"{_load.Next(_load.Next(2) == 0 ? 10 : 1_000_000)}"), ActorRefs.NoSender);
         _ledger.Tell(_books.NewEntry("ledger"), ActorRefs.NoSender);
     }
 
@@ -211,12 +219,17 @@ internal sealed class OverlapRun(Overlap overlap, SimulatedNetwork network)
         var ledger = Props.Create<Ledger>(_books, overlap.SingletonStop);
         system.ActorOf(ClusterSingletonManager.Props(ledger, Ledger.Finish, ClusterSingletonManagerSettings.Create(system)), "ledger");
         StartLedgerProxy(system);
-        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "own", async () =>
+        AddTask(system, CoordinatedShutdown.PhaseBeforeServiceUnbind, overlap.OwnTask);
+        Array.ForEach(_notedPhases, phase => AddTask(system, phase, seconds: 0));
+    }
+
+    private static void AddTask(ActorSystem system, string phase, double seconds) =>
+        CoordinatedShutdown.Get(system).AddTask(phase, "own", async () =>
         {
-            await Task.Delay(TimeSpan.FromSeconds(overlap.OwnTask));
+            system.Log.Info("The phase {Phase} begins.", phase);
+            await Task.Delay(TimeSpan.FromSeconds(seconds));
             return Done.Instance;
         });
-    }
 
     /// <summary>Not an actor, because that would stop before the last lines.</summary>
     private sealed class Listener(ConcurrentQueue<string> lines, SimulatedNetwork network, SimulatedNode node) : MinimalActorRef

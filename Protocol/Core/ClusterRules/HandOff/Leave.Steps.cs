@@ -275,8 +275,8 @@ internal sealed partial class Leave<TActor>
         if (node.RemovalNews == RemovalNews.Owed)
             _owedAt = _now;
 
-        // A member with Akka alone, or with release 0.9.0, can't tell.
-        var mayBeUnseen = node.RemovalNews == RemovalNews.Unknown && Waited < member.Times.Removal;
-        return !mayBeUnseen && _now - _owedAt >= SettleTime;
+        // A member with Akka alone, or with release 0.9.0, can't tell. The long waits rely on no answer.
+        var isTold = node.RemovalNews != RemovalNews.Unknown && !waitsLong;
+        return (isTold || Waited >= member.Times.Removal) && _now - _owedAt >= SettleTime;
     }
 }

@@ -69,7 +69,7 @@ internal sealed partial class Leave<TActor>(
     private long Waited => _now - _progressAt;
 
     /// <summary>Whether Akka alone would have stopped a region by now, and others may be waiting for that, or no wait helps.</summary>
-    /// <param name="ignoredFor">For how long its coordinator has known of the leave, and moved none of its remaining shards.</param>
+    /// <param name="ignoredFor">For how long none of its shards has moved, although no coordinator is being handed over.</param>
     /// <param name="now">The current time.</param>
     public bool IsOverdue(long ignoredFor, long now)
     {

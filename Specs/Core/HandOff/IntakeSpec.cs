@@ -1,0 +1,49 @@
+using ActorUdp.Protocol;
+
+namespace ActorUdp.Specs.Core.HandOff;
+
+/// <summary>When an entity that has 500 ms begins no more of its stashed requests. Times are milliseconds.</summary>
+public sealed class IntakeSpec
+{
+    private const long Millisecond = MonotonicNanos.PerMillisecond;
+
+    [Theory]
+    [InlineData(12, 40, 200)]
+    [InlineData(100, 10, 50)]
+    [InlineData(100, 40, 20)]
+    public void It_closes_early_if_its_child_can_not_finish_the_backlog(int orders, int write, int child) =>
+        Assert.InRange(ClosesAt(orders, write, child) ?? int.MaxValue, 0, 200);
+
+    [Theory]
+    [InlineData(4, 40, 50)]
+    [InlineData(10, 30, 5)]
+    public void It_stays_open_if_the_backlog_ends_in_time(int orders, int write, int child) => Assert.Null(ClosesAt(orders, write, child));
+
+    [Fact]
+    public void It_stays_open_if_its_jobs_have_one_step() => Assert.Null(ClosesAt(orders: 100, write: 40, child: 0));
+
+    /// <summary>The entity stores one order after the other, and gives each to its child.</summary>
+    private static int? ClosesAt(int orders, int write, int child)
+    {
+        var now = 0;
+        object[] stash = [.. Enumerable.Range(0, orders).Select(_ => new object())];
+        var intake = new Intake<string>(new(actor => actor == "entity" ? ["child"] : [], LoadOf), "entity");
+        for (; now < 500; now += 10)
+        {
+            if (intake.IsClosed(500 * Millisecond, now * Millisecond))
+                return now;
+        }
+        return null;
+
+        ActorLoad LoadOf(string actor)
+        {
+            var stored = Math.Min(now / write, orders);
+            if (actor == "entity")
+                return new(stored, Kept: orders - stored) { FirstStashed = stored + 1 < orders ? new(stash[stored + 1], null) : null };
+            var done = child == 0 ? stored : Enumerable.Range(1, stored).Count(order => EndOf(order) <= now);
+            return new(Math.Min(done + 1, stored), IsRunning: done < stored, Queued: Math.Max(0, stored - done - 1));
+        }
+
+        int EndOf(int order) => Math.Max(write + (order * child), (order * write) + child);
+    }
+}

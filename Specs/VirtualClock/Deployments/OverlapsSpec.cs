@@ -1,0 +1,58 @@
+using Xunit.Abstractions;
+using static ActorUdp.Specs.VirtualClock.Deployments.Change;
+
+namespace ActorUdp.Specs.VirtualClock.Deployments;
+
+/// <summary>Leaves that meet other changes, or a backlog. The first worker is the oldest one, and a is the leader.</summary>
+[Trait("Category", "Slow")]
+public sealed class OverlapsSpec(ITestOutputHelper output)
+{
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 16)];
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public async Task A_singleton_moves_at_once_if_its_host_leaves_behind_the_leader(int seed)
+    {
+        var overlap = new Overlap(["b", "c", "a", "d"], [new(0, Leave, "a"), new(0.5, Leave, "b")]) { SingletonStop = 5 };
+
+        Assert.InRange((await Run(overlap, seed)).LongestGap, 0, 10);
+    }
+
+    [Fact]
+    public async Task A_backlog_leaves_about_as_many_jobs_half_done_as_with_Akka_alone()
+    {
+        var overlap = new Overlap(["a", "b"], [new(0, Leave, "a")]) { Write = 40, Backlog = new(Orders: 12, Await: 0, Child: 200, Lead: 200) };
+
+        var ours = await Run(overlap, seed: 2);
+        var akkas = await OverlapRun.Of(overlap, seed: 2, isAkkaAlone: true);
+
+        Assert.InRange(ours.HalfDone, 0, akkas.HalfDone);
+    }
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public async Task Two_leaves_lose_no_request_for_remembered_entities(int seed)
+    {
+        var overlap = new Overlap(["a", "b", "c", "d"], [new(0, Leave, "a"), new(0.5 + (seed / 16.0), Leave, "b")]) { RemembersEntities = true };
+
+        Assert.Empty((await Run(overlap, seed)).Faults);
+    }
+
+    [Fact]
+    public async Task A_leave_does_not_wait_for_the_singleton_of_a_crashed_host()
+    {
+        var overlap = new Overlap(["a", "b", "c", "d"], [new(0, Crash, "a"), new(24, Leave, "b")]);
+
+        var ours = await Run(overlap, seed: 2);
+        var akkas = await OverlapRun.Of(overlap, seed: 2, isAkkaAlone: true);
+
+        Assert.InRange(ours.LongestStop, 0, akkas.LongestStop + 6);
+    }
+
+    private async Task<OverlapRun> Run(Overlap overlap, int seed)
+    {
+        var run = await OverlapRun.Of(overlap, seed);
+        output.WriteLine(string.Join('\n', run.Log));
+        return run;
+    }
+}
