@@ -6,7 +6,7 @@ namespace ActorUdp.Remote.HandOff;
 internal sealed class Intakes(LossReports reports)
 {
     private readonly Families<IActorRef> _families = ActorInternals.Watch();
-    private readonly Dictionary<IActorRef, Intake<IActorRef>> _intakes = [];
+    private readonly Dictionary<IActorRef, (Intake<IActorRef> Rule, WaitingRequests Requests)> _intakes = [];
 
     /// <param name="head">An entity or singleton.</param>
     /// <param name="until">When it will be stopped, in nanoseconds.</param>
@@ -19,9 +19,9 @@ internal sealed class Intakes(LossReports reports)
         foreach (var actor in Unwrap(head))
         {
             if (!_intakes.TryGetValue(actor, out var intake))
-                _intakes[actor] = intake = new(_families, actor);
-            if (intake.IsClosed(until, now))
-                ActorInternals.DropRequests(actor, count => Report(actor, parent, count));
+                _intakes[actor] = intake = (new(_families, actor), new(actor));
+            if (intake.Rule.IsClosed(until, now))
+                intake.Requests.Drop(count => Report(actor, parent, count));
         }
     }
 
@@ -31,7 +31,7 @@ internal sealed class Intakes(LossReports reports)
     private void Report(IActorRef actor, IActorRef parent, int count)
     {
         var shard = MailboxFilter.Of(parent) as ShardFilter;
-        var problem = $"{actor.Path.ToStringWithoutAddress()} must move, and only finishes the jobs that it has begun (unread messages: {count})";
+        var problem = $"{actor.Path.ToStringWithoutAddress()} must move, and gives up its backlog (unread messages: {count})";
         reports.Report(HandOffWait.Drain, shard is null ? parent.Path : parent.Path.Parent, shard?.Id, problem);
     }
 }

@@ -102,36 +102,12 @@ internal static class ActorInternals
         return (left is [var one] && IsOwn(one, stopped.Self) ? 0 : left.Length, WritesOf(instance));
     }
 
-    /// <summary>
-    /// Makes dead letters of the requests in an actor's stashes, between two of its messages. Akka's own messages stay, and those
-    /// from the actor or its descendants.
-    /// </summary>
-    /// <param name="actor">The actor.</param>
-    /// <param name="onDropped">Gets their number on the actor's thread, unless there were none.</param>
-    public static void DropRequests(IActorRef actor, Action<int> onDropped)
-    {
-        if (actor is not ActorRefWithCell { Underlying: ActorCell { IsTerminated: false } cell })
-            return;
-        _ = Task.Factory.StartNew(Drop, CancellationToken.None, TaskCreationOptions.None, cell.TaskScheduler);
+    /// <summary>The messages in an actor's mailbox; none if that is of another kind than Akka's default.</summary>
+    public static IEnumerable<Envelope> MailOf(ActorCell cell) => PlainQueueOf(cell.Mailbox?.MessageQueue) ?? [];
 
-        void Drop()
-        {
-            List<Envelope> dropped = [];
-            foreach (var messages in StashesOf(ActorOf(cell)).Distinct().Select(one => MessagesOf(one)))
-            {
-                var kept = messages.ToLookup(envelope => !IsRequest(envelope, actor));
-                messages.Clear();
-                foreach (var envelope in kept[true])
-                    messages.AddLast(envelope);
-                dropped.AddRange(kept[false]);
-            }
-            var letters = cell.System.DeadLetters;
-            foreach (var envelope in dropped)
-                letters.Tell(new DeadLetter(envelope.Message, TracedSender.Remove(envelope.Sender) ?? letters, actor), ActorRefs.NoSender);
-            if (dropped.Count > 0)
-                onDropped(dropped.Count);
-        }
-    }
+    /// <summary>The messages in each of an actor's stashes. Use them on its thread.</summary>
+    public static IEnumerable<LinkedList<Envelope>> StashedBy(ActorCell cell) =>
+        StashesOf(ActorOf(cell)).Distinct().Select(stash => MessagesOf(stash));
 
     /// <summary>Begins to watch entities or singletons that move.</summary>
     public static Families<IActorRef> Watch() => new(ChildrenOf, actor => LoadOf(actor));
@@ -233,13 +209,6 @@ internal static class ActorInternals
         .Select(field => field.GetValue(owner)).OfType<IStash>().Where(stash => stash is AbstractStash || IsOfAkka(stash.GetType()))
         .SelectMany(stash => stash is AbstractStash plain ? [plain] : StashesOf(stash));
 
-    private static bool IsRequest(Envelope envelope, IActorRef actor)
-    {
-        var sender = TracedSender.Remove(envelope.Sender);
-        var isOfFamily = actor.Equals(sender) || AncestorsOf(sender).Contains(actor);
-        return !isOfFamily && !IsOfAkka(envelope.Message.GetType());
-    }
-
     private static StashedMessage? FirstIn(AbstractStash stash)
     {
         var messages = MessagesOf(stash);
@@ -276,13 +245,16 @@ internal static class ActorInternals
     private static bool TryPeek(IMessageQueue queue, out Envelope next)
     {
         next = default;
-        return queue switch
-        {
-            Messaging.IWrappedQueue wrapped => TryPeek(wrapped.Inner, out next),
-            DequeWrapperMessageQueue deque => TryPeek(InnerOf(deque), out next),
-            _ => queue is UnboundedMessageQueue plain && QueueOf(plain).TryPeek(out next),
-        };
+        return PlainQueueOf(queue)?.TryPeek(out next) == true;
     }
+
+    private static ConcurrentQueue<Envelope>? PlainQueueOf(IMessageQueue? queue) => queue switch
+    {
+        Messaging.IWrappedQueue wrapped => PlainQueueOf(wrapped.Inner),
+        DequeWrapperMessageQueue deque => PlainQueueOf(InnerOf(deque)),
+        UnboundedMessageQueue plain => QueueOf(plain),
+        _ => null,
+    };
 
     private static FieldInfo[] FieldsOf(Type actor) =>
         _keeping.GetOrAdd(actor, static type => [.. KeepingFieldsOf(type)]);

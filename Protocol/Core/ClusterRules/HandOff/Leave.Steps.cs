@@ -147,7 +147,7 @@ internal sealed partial class Leave<TActor>
     private bool AreLastDrained()
     {
         if (!waitsLong)
-            node.LimitIntake(LastActors(), until: _progressAt + DrainTime);
+            node.LimitIntake(node.LastEntities, until: _progressAt + DrainTime);
         return IsDrained(LastActors());
     }
 

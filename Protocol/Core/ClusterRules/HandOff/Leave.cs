@@ -123,7 +123,13 @@ internal sealed partial class Leave<TActor>(
             return false;
         if (!IsReadyToExit)
             node.AskWhoStays();
-        return !rule.Until() && Waited < rule.Limit;
+        if (rule.Until() || Waited >= rule.Limit)
+            return false;
+
+        // With Akka alone, the singletons wouldn't get this time, in which they may begin more jobs than they can finish.
+        if (!IsReadyToExit && !waitsLong)
+            node.LimitIntake(node.Singletons, until: _now + member.Times.Exit + HandOffLimits.Brief);
+        return true;
     }
 
     private void NoteProgress(int left)

@@ -1,0 +1,66 @@
+namespace ActorUdp.Remote.HandOff;
+
+/// <summary>
+/// The requests that wait at an actor when a wait for it begins. Later messages may be replies that continue a job. So may those
+/// from Akka, the actor or its descendants. Thread-safe, because the work is done on the actor's thread, between two messages.
+/// </summary>
+internal sealed class WaitingRequests
+{
+    private readonly IActorRef _actor;
+
+    // Equals is code of the application.
+    private readonly HashSet<object> _messages = new(ReferenceEqualityComparer.Instance);
+
+    public WaitingRequests(IActorRef actor)
+    {
+        _actor = actor;
+        RunInActor(cell =>
+        {
+            var waiting = ActorInternals.StashedBy(cell).SelectMany(stash => stash).Concat(ActorInternals.MailOf(cell));
+            _messages.UnionWith(waiting.Where(IsRequest).Select(envelope => envelope.Message));
+        });
+    }
+
+    /// <summary>Makes dead letters of those that are in a stash now.</summary>
+    /// <param name="onDropped">Gets their number, unless there were none.</param>
+    public void Drop(Action<int> onDropped) => RunInActor(cell =>
+    {
+        List<Envelope> dropped = [.. ActorInternals.StashedBy(cell).SelectMany(TakeFrom)];
+        var letters = cell.System.DeadLetters;
+        foreach (var envelope in dropped)
+            letters.Tell(new DeadLetter(envelope.Message, SenderOf(envelope) ?? letters, _actor), ActorRefs.NoSender);
+        if (dropped.Count > 0)
+            onDropped(dropped.Count);
+    });
+
+    private static IActorRef? SenderOf(Envelope envelope) => TracedSender.Remove(envelope.Sender);
+
+    private List<Envelope> TakeFrom(LinkedList<Envelope> stash)
+    {
+        List<Envelope> taken = [];
+        for (var node = stash.First; node is not null;)
+        {
+            var next = node.Next;
+            if (_messages.Contains(node.Value.Message) && IsRequest(node.Value))
+            {
+                taken.Add(node.Value);
+                stash.Remove(node);
+            }
+            node = next;
+        }
+        return taken;
+    }
+
+    private bool IsRequest(Envelope envelope)
+    {
+        var sender = SenderOf(envelope);
+        var isOfFamily = _actor.Equals(sender) || ActorInternals.AncestorsOf(sender).Contains(_actor);
+        return !isOfFamily && !ActorInternals.IsOfAkka(envelope.Message.GetType());
+    }
+
+    private void RunInActor(Action<ActorCell> work)
+    {
+        if (_actor is ActorRefWithCell { Underlying: ActorCell { IsTerminated: false } cell })
+            _ = Task.Factory.StartNew(() => work(cell), CancellationToken.None, TaskCreationOptions.None, cell.TaskScheduler);
+    }
+}
