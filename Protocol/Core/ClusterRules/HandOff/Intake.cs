@@ -17,6 +17,7 @@ internal sealed class Intake<TActor>(Families<TActor> families, TActor entity)
     private Dictionary<TActor, Pace> _working = [];
     private int _mostWork;
     private int _begun;
+    private long? _firstLookAt;
     private bool? _hadOwnWork;
     private bool _isClosed;
 
@@ -25,6 +26,7 @@ internal sealed class Intake<TActor>(Families<TActor> families, TActor entity)
     /// <param name="now">The current time.</param>
     public bool IsClosed(long until, long now)
     {
+        _firstLookAt ??= now;
         var earlier = _working;
         _working = [];
         families.Look([entity], now, (actor, load) =>
@@ -50,12 +52,17 @@ internal sealed class Intake<TActor>(Families<TActor> families, TActor entity)
         return _begun > ended || hasNewTimer || Descendants().Any(pace => pace.Last.Backlog > 0);
     }
 
-    /// <summary>The time for the slowest actor. A descendant at which jobs wait also gets its share of those that follow.</summary>
+    /// <summary>The time until the last job of the backlog ends.</summary>
     private double TimeNeeded(in Pace own, long now)
     {
+        // After the entity's step, it takes one like those that descendants have begun since the first look.
+        var laterStep = Descendants().Where(pace => pace.Since > _firstLookAt).Select(pace => pace.TimeFor(1, now)).Append(0).Max();
+        var alone = own.TimeFor(own.Last.Backlog, now) + laterStep;
+
+        // A descendant at which jobs wait also gets its share of those that follow.
         var share = (double)own.Last.Backlog / Math.Max(1, _working.Count - 1);
-        var ofDescendants = Descendants().Where(pace => pace.Last.Backlog > 0).Select(pace => pace.TimeFor(pace.Last.Backlog + share, now));
-        return ofDescendants.Append(own.TimeFor(own.Last.Backlog, now)).Max();
+        var queues = Descendants().Where(pace => pace.Last.Backlog > 0);
+        return queues.Select(pace => pace.TimeFor(pace.Last.Backlog + share, now)).Append(alone).Max();
     }
 
     private IEnumerable<Pace> Descendants() => _working.Where(one => !one.Key.Equals(entity)).Select(one => one.Value);
