@@ -184,10 +184,10 @@ public sealed record Replacements(Replaced? One, object? Two, List<Replaced?>? T
 /// <summary>What the application's own code does while a message is written or read.</summary>
 public static class Calls
 {
-    [ThreadStatic]
-    private static List<string>? _calls;
+    // A deep message continues on another thread.
+    private static readonly AsyncLocal<List<string>> _calls = new();
 
-    private static List<string> List => _calls ??= [];
+    private static List<string> List => _calls.Value ??= [];
 
     public static int Next()
     {
@@ -206,7 +206,7 @@ public static class Calls
     public static string Take()
     {
         var text = string.Join(", ", List);
-        List.Clear();
+        _calls.Value = [];
         return text;
     }
 }
