@@ -8,7 +8,7 @@ set DOTNET_NOLOGO=1
 rem Build servers would outlive this script.
 set MSBUILDDISABLENODEREUSE=1
 where dotnet >nul 2>&1 || (
-  echo actorudp: 'dotnet' is not on the PATH. Install the .NET 10 SDK: https://dotnet.microsoft.com/download 1>&2
+  echo actorudp: 'dotnet' is not on the PATH. Install the .NET 11 SDK: https://dotnet.microsoft.com/download 1>&2
   exit /b 1
 )
 

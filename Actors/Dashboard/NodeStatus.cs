@@ -72,7 +72,7 @@ internal sealed class NodeStatus(ActorSystem system)
         return buffer.WrittenMemory;
     }
 
-    private static string Describe(TlsContext? tls) => tls is null
+    private static string Describe(TransportTls? tls) => tls is null
         ? "TLS is off."
         : $"TLS mode: {ModeRules.NameOf(tls.Node.Mode)}.{(tls.Keys is { } keys ? $" This node uses {keys}." : "")}";
 

@@ -12,7 +12,7 @@ internal sealed class TransportEntrance(
     LocalNode local, RemotePeers peers, LinkFactory links, MessageReceiver receiver, MessageEncoder encoder, Quarantines quarantines,
     DepartedNodes departed, ILiveness liveness, ClusterFeatures? cluster, ConnectionProblems connections) : IRemotingEntrance
 {
-    public TlsContext? Tls => local.Tls;
+    public TransportTls? Tls => local.Tls;
 
     public long WaitingBytes => peers.Memory.Bytes;
 

@@ -137,7 +137,8 @@ internal static class Builds
                 await RunAsync(Path.Combine(Readme.Repository, "Specs", "precompile"), Path.GetDirectoryName(_artifacts)!, binaries);
         });
         Directory.SetLastWriteTimeUtc(program, DateTime.UtcNow);
-        return new(version, source, packages, Path.Combine(command, "tools", "net10.0", "any", "ActorUdp.Cli.dll"), binaries);
+        var tool = Path.Combine(command, "tools", Harness.Release.Framework, "any", "ActorUdp.Cli.dll");
+        return new(version, source, packages, tool, binaries);
     }
 
     private static string HashOfProgram()

@@ -64,7 +64,7 @@ public class MixedPackagesSpec
         await File.WriteAllTextAsync(folder["Shop.csproj"], $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <NoWarn>{suppressed}</NoWarn>
                 <NuGetAudit>false</NuGetAudit>
                 <RestoreAdditionalProjectSources>{string.Join(';', sources)}</RestoreAdditionalProjectSources>

@@ -84,7 +84,7 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <NuGetAudit>false</NuGetAudit>
                 <CreateHardLinksForCopyLocalIfPossible>true</CreateHardLinksForCopyLocalIfPossible>
                 <ActorUdpVirtualClock>true</ActorUdpVirtualClock>
@@ -107,7 +107,7 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
             Assert.Contains("Program.cs:line 5", output, StringComparison.Ordinal);
             Assert.DoesNotContain("ACTORUDP0", output, StringComparison.Ordinal);
         }
-        var runtime = File.ReadAllText(_folder["Test/bin/Debug/net10.0/Test.runtimeconfig.json"]);
+        var runtime = File.ReadAllText(_folder["Test/bin/Debug/net11.0/Test.runtimeconfig.json"]);
         Assert.DoesNotContain("AspNetCore", runtime, StringComparison.Ordinal);
         var cached = Directory.GetFiles(_folder["packages"], "ActorUdp.Remote.dll", SearchOption.AllDirectories);
         Assert.NotEmpty(cached);
@@ -150,7 +150,7 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
         File.WriteAllText(_folder["Tests/Tests.csproj"], $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <NuGetAudit>false</NuGetAudit>
                 {BlockOf(guide, "xml")}
@@ -229,7 +229,7 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
     {
         using var package = ZipFile.OpenRead(Path.Combine(feed.Path, $"{id}.{feed.Version}.nupkg"));
 
-        Assert.NotNull(package.GetEntry($"lib/net10.0/{assembly}"));
+        Assert.NotNull(package.GetEntry($"lib/net11.0/{assembly}"));
     }
 
     [Theory]
@@ -242,11 +242,11 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
         var assemblies = package.Entries
             .Where(entry => entry.Name.StartsWith("ActorUdp", StringComparison.Ordinal))
             .Where(entry => Path.GetExtension(entry.Name) == ".dll")
-            .ToLookup(entry => entry.FullName == $"runtimes/linux-x64/lib/net10.0/{entry.Name}");
+            .ToLookup(entry => entry.FullName == $"runtimes/linux-x64/lib/net11.0/{entry.Name}");
 
         Assert.Equal(compiled, assemblies[true].Select(entry => entry.Name).Order(StringComparer.Ordinal));
         Assert.All(assemblies[true], entry => Assert.NotEqual(0, Headers(entry).CorHeader!.ManagedNativeHeaderDirectory.Size));
-        Assert.All(compiled, name => Assert.NotNull(package.GetEntry($"lib/net10.0/{name}")));
+        Assert.All(compiled, name => Assert.NotNull(package.GetEntry($"lib/net11.0/{name}")));
         // The headers of AnyCPU.
         Assert.All(assemblies[false].Select(Headers), headers =>
             Assert.Equal((Machine.I386, CorFlags.ILOnly), (headers.CoffHeader.Machine, headers.CorHeader!.Flags)));

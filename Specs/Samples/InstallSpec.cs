@@ -41,7 +41,7 @@ public sealed class InstallSpec : IDisposable
 
     private const string Project = """
         <Project Sdk="Microsoft.NET.Sdk">
-          <PropertyGroup><TargetFramework>net10.0</TargetFramework><NuGetAudit>false</NuGetAudit></PropertyGroup>
+          <PropertyGroup><TargetFramework>net11.0</TargetFramework><NuGetAudit>false</NuGetAudit></PropertyGroup>
           <ItemGroup>
             <PackageReference Include="Akka.Stub" />
         |    <PackageReference Include="ActorUdp.Remote" />
@@ -51,7 +51,7 @@ public sealed class InstallSpec : IDisposable
         """;
 
     private const string Empty = """
-        <Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup></Project>
+        <Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><TargetFramework>net11.0</TargetFramework></PropertyGroup></Project>
         """;
 
     private const string NoSources = """

@@ -9,6 +9,7 @@ namespace ActorUdp.FastMessages.Records;
 /// writer or reader (<see cref="FlatCode{T}"/>). Thread-safe.
 /// </summary>
 /// <param name="single">Has the flat code, and handles all other items.</param>
+[ExcludeFormatterFromSourceGeneratedResolver]
 internal sealed class RecordsFormatter<T>(RecordFormatter<T> single) : IMessagePackFormatter<List<T?>?>, IMessagePackFormatter<T?[]?>
     where T : class
 {

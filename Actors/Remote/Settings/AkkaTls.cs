@@ -32,7 +32,7 @@ internal static class AkkaTls
     /// <param name="log">Receives changes of the certificates, and problems with new ones.</param>
     /// <param name="time">The time at which certificates must be valid.</param>
     /// <exception cref="ConfigurationException">A certificate can't be used, or another setting is invalid.</exception>
-    public static TlsContext? Create(ActorSystemSetup setup, Config config, string section, ILoggingAdapter log, TimeProvider time)
+    public static TransportTls? Create(ActorSystemSetup setup, Config config, string section, ILoggingAdapter log, TimeProvider time)
     {
         var own = setup.Get<TlsSetup>() is { HasValue: true } found ? found.Value : null;
         var defaults = Add(RemoteDefaults.Settings, config, section);
@@ -61,7 +61,7 @@ internal static class AkkaTls
             foreach (var ignored in FindIgnored(setup, options, settings, config, section))
                 log.Warning("{Problem}", ignored);
         }
-        var context = TlsContext.Create(settings, options, log, time, ports);
+        var context = TransportTls.Create(settings, options, log, time, ports);
         if (own is not null)
             own.Context = context;
         return context;
@@ -123,7 +123,7 @@ internal static class AkkaTls
     /// <param name="setup">The setup for UDP, with a certificate.</param>
     public static DotNettySslSetup ToAkka(TlsSetup setup)
     {
-        TlsContext Context() => setup.Context ?? throw new InvalidOperationException("The actor system must use the provider that WithActorUdp sets.");
+        TransportTls Context() => setup.Context ?? throw new InvalidOperationException("The actor system must use the provider that WithActorUdp sets.");
         var akka = DotNettySslSetup.FromSource(
             TlsCertificateSource.FromCallback(() => Context().Certificate),
             suppressValidation: false,
@@ -147,7 +147,7 @@ internal static class AkkaTls
     }
 
     /// <summary>With <c>enable-ssl</c>, Akka's certificate and rules still count. They apply in both directions.</summary>
-    private static TlsContext CreateWithMode(
+    private static TransportTls CreateWithMode(
         ActorSystemSetup setup, TlsOptions options, Config config, string section, ILoggingAdapter log, TimeProvider time)
     {
         var defaults = Add(RemoteDefaults.Settings, config, section);
@@ -172,7 +172,7 @@ internal static class AkkaTls
         }
 
         // Our own TCP transport then has all ports.
-        return TlsContext.Create(settings, options, log, time, new() { HasTls = defaults.TlsEnabled })!;
+        return TransportTls.Create(settings, options, log, time, new() { HasTls = defaults.TlsEnabled })!;
     }
 
     /// <summary>What Akka's transports do at a node without a mode.</summary>

@@ -119,7 +119,7 @@ internal sealed class LocalNode
 
     public RaisedLimits Limits { get; }
 
-    public TlsContext? Tls { get; }
+    public TransportTls? Tls { get; }
 
     public Patience Patience { get; }
 

@@ -15,7 +15,7 @@ namespace ActorUdp.Remote.Settings;
 /// </summary>
 /// <param name="tls">The certificates.</param>
 /// <param name="isMutual">Whether Akka shows its certificate when it dials.</param>
-internal sealed class TcpChains(TlsContext tls, bool isMutual) : ChannelHandlerAdapter
+internal sealed class TcpChains(TransportTls tls, bool isMutual) : ChannelHandlerAdapter
 {
     public override bool IsSharable => true;
 

@@ -86,7 +86,7 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
     }
 
     private async Task<PortCheck> CheckWithModeAsync(
-        TlsContext tls, ITcpConnection network, PeerAddress peer, Action<IDisposable>? keep, Address? doubted)
+        TransportTls tls, ITcpConnection network, PeerAddress peer, Action<IDisposable>? keep, Address? doubted)
     {
         using var timeout = NewTimeout();
         var carrier = new TlsCarrier(network.Stream);
@@ -145,7 +145,7 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
         }
     }
 
-    private async Task<PortCheck> HandshakeAsync(TlsContext tls, SslStream stream, PeerAddress peer, Address? doubted)
+    private async Task<PortCheck> HandshakeAsync(TransportTls tls, SslStream stream, PeerAddress peer, Address? doubted)
     {
         try
         {

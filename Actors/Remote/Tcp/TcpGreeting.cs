@@ -18,7 +18,7 @@ internal readonly record struct TcpGreeting(
 
     /// <summary>Reads it. Any bytes are allowed.</summary>
     public static async Task<TcpGreeting> ReadAsync(
-        Stream stream, PeerAddress source, TlsContext? tls, ClassicFrames frames, TransportCore? core,
+        Stream stream, PeerAddress source, TransportTls? tls, ClassicFrames frames, TransportCore? core,
         CancellationToken cancellationToken)
     {
         TcpHandshake? handshake = null;

@@ -11,7 +11,7 @@ namespace ActorUdp.Remote.Tcp;
 /// A TLS handshake at Akka's TCP port, with the rules of UDP. Two nodes with a mode then tell each other whether they accept the
 /// certificate, because TLS doesn't give the reason on all systems. Disposing it leaves the connection open.
 /// </summary>
-internal sealed class TcpHandshake(TlsContext tls, TlsCarrier carrier, PeerAddress peer, bool isDial) : IDisposable
+internal sealed class TcpHandshake(TransportTls tls, TlsCarrier carrier, PeerAddress peer, bool isDial) : IDisposable
 {
     private static readonly SslApplicationProtocol _protocol = new("actor-udp-tcp/1");
 

@@ -20,7 +20,7 @@ internal sealed class TcpTransport : Transport, IDisposable
 
     private readonly LocalNode _local;
     private readonly TcpReplacement _replacement;
-    private readonly TlsContext? _tls;
+    private readonly TransportTls? _tls;
     private readonly ConcurrentDictionary<TcpAssociation, bool> _open = new(ReferenceEqualityComparer.Instance);
     private readonly CancellationTokenSource _end = new();
     private readonly TcpDialers _dialers = new();

@@ -91,7 +91,7 @@ public static class SettingsValidator
             var settings = UdpSettings.CreateFromRoot(config, out _);
             problems =
             [
-                .. CheckCertificates(() => TlsContext.Create(settings, null, NoLogger.Instance, TimeProvider.System)), .. problems,
+                .. CheckCertificates(() => TransportTls.Create(settings, null, NoLogger.Instance, TimeProvider.System)), .. problems,
             ];
         }
         return problems;
@@ -107,7 +107,7 @@ public static class SettingsValidator
     }
 
     /// <summary>Loads certificates, and reports what is wrong with them.</summary>
-    internal static IEnumerable<ConfigurationProblem> CheckCertificates(Func<TlsContext?> load)
+    internal static IEnumerable<ConfigurationProblem> CheckCertificates(Func<TransportTls?> load)
     {
         try
         {

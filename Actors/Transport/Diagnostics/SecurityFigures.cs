@@ -4,7 +4,7 @@ using ActorUdp.Security;
 namespace ActorUdp.Diagnostics;
 
 /// <summary>The metrics about a node's TLS. Thread-safe.</summary>
-internal sealed class SecurityFigures(TlsContext? tls, Func<ILookup<PeerAddress, string>> issuers)
+internal sealed class SecurityFigures(TransportTls? tls, Func<ILookup<PeerAddress, string>> issuers)
 {
     private const int MaximumIssuers = 64;
 

@@ -25,7 +25,7 @@ internal static class NodeProblems
             yield return Problem.Note(NodeProblemKind.BatchesLost, ReasonText.OfBatches($"{names}"));
     }
 
-    private static IEnumerable<Problem> OfKeys(TlsContext? tls)
+    private static IEnumerable<Problem> OfKeys(TransportTls? tls)
     {
         if (tls?.Expiry is { IsNear: true } expiry)
             yield return Problem.BadOrNote(expiry.IsPast, NodeProblemKind.Keys, $"{expiry}");

@@ -4,7 +4,7 @@ namespace ActorUdp.Security;
 
 /// <summary>
 /// The TLS of a node, however it was configured. Akka's settings and those of a host arrive here as settings and options, too.
-/// <see cref="Protection"/> decides it, and the <see cref="TlsContext"/> loads its keys. Immutable.
+/// <see cref="Protection"/> decides it, and the <see cref="TransportTls"/> loads its keys. Immutable.
 /// </summary>
 /// <param name="Settings">The settings in force, with what the mode and the options imply.</param>
 /// <param name="Options">What code provides.</param>

@@ -23,7 +23,7 @@ internal sealed class TlsExchange : ISecureExchange
     private readonly TaskCompletionSource<byte[]> _toSend = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly HandshakeScheduler.Handshake _scheduler;
     private readonly TlsPipe _bytes;
-    private readonly TlsContext _context;
+    private readonly TransportTls _context;
     private readonly PeerAddress? _dialed;
     private readonly string _peer;
     private readonly Action _wake;
@@ -43,7 +43,7 @@ internal sealed class TlsExchange : ISecureExchange
     /// <param name="dialed">The peer that this node dials; null if the peer dials this node.</param>
     /// <param name="peer">The peer's address for messages.</param>
     /// <param name="wake">Called on any thread when there is something new, until shortly after <see cref="Dispose"/>.</param>
-    public TlsExchange(TlsContext context, PeerAddress? dialed, string peer, Action wake)
+    public TlsExchange(TransportTls context, PeerAddress? dialed, string peer, Action wake)
     {
         _context = context;
         _dialed = dialed;
@@ -169,7 +169,7 @@ internal sealed class TlsExchange : ISecureExchange
         {
             await tls.AuthenticateAsServerAsync(_context.ServerOptions(Check)).ConfigureAwait(false);
         }
-        if (tls.NegotiatedApplicationProtocol != TlsContext.ApplicationProtocol)
+        if (tls.NegotiatedApplicationProtocol != TransportTls.ApplicationProtocol)
             throw new AuthenticationException("the other end speaks another protocol");
         RequireForwardSecrecy(tls);
     }

@@ -13,7 +13,7 @@ public sealed class TlsSetup(TlsOptions options) : Setup
     public TlsOptions Options { get; } = options;
 
     /// <summary>The certificates in use, for Akka's TCP transport. Set before that starts.</summary>
-    internal TlsContext? Context { get; set; }
+    internal TransportTls? Context { get; set; }
 
     /// <summary>The setup that applies these options to Akka's TCP transport; null if there is none.</summary>
     internal Setup? ForTcp { get; set; }

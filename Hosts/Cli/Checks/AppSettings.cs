@@ -98,7 +98,7 @@ internal static partial class AppSettings
             if (ModeRules.HasSecret(settings.Settings, tls)
                 || settings.Settings is { TlsMode: not TlsMode.Auto, TlsCertificatePath: not "" })
             {
-                TlsContext.Create(settings.Settings, tls, NoLogger.Instance, TimeProvider.System)?.Dispose();
+                TransportTls.Create(settings.Settings, tls, NoLogger.Instance, TimeProvider.System)?.Dispose();
             }
             var hocon = SettingKeys.SectionOf(settings.Settings.ToConfig());
             var types = ProgramFolder.CheckFastMessages(path, hocon)

@@ -31,7 +31,7 @@ internal static class HandshakeFlood
     /// <param name="tlsFolder">The folder with a certificate that it trusts. Null: no TLS.</param>
     public static void Run(PeerAddress node, string? tlsFolder)
     {
-        using var context = tlsFolder is null ? null : TlsContext.Create(
+        using var context = tlsFolder is null ? null : TransportTls.Create(
             new UdpSettings { TlsEnabled = true, TlsCertificatePath = tlsFolder, TlsSuppressValidation = true, TlsRefreshInterval = TimeSpan.FromDays(1) },
             null, NoLogger.Instance, TimeProvider.System);
         var tls = context is null ? null : new OutboundTls(() => context.Dial(node, () => { }), node.HostAndPort);

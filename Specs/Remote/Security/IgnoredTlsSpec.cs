@@ -47,7 +47,7 @@ public sealed class IgnoredTlsSpec : TlsNodesSpec
         Assert.Contains(
             cause, Assert.Throws<ConfigurationException>(() => LoadIn(way, settings)).Message, StringComparison.Ordinal);
 
-    private TlsContext LoadIn(string way, string settings)
+    private TransportTls LoadIn(string way, string settings)
     {
         var certificate = Root.Issue("node");
         var folder = TlsOptions.FromFolder(Folder(Root.Certificate, certificate));

@@ -87,7 +87,7 @@ public sealed class OwnChainSpec : TlsNodesSpec
         Assert.Matches("issued by CN=root.*CN=another", Assert.Single(Warnings));
     }
 
-    private static IEnumerable<X509Certificate2> SentBy(TlsContext tls) =>
+    private static IEnumerable<X509Certificate2> SentBy(TransportTls tls) =>
         tls.ServerOptions((_, _, _, _) => false).ServerCertificateContext!.IntermediateCertificates;
 
     private static TcpListener Listen()

@@ -18,7 +18,7 @@ public abstract class SecretsSpec : NodesSpec, IDisposable
         GC.SuppressFinalize(this);
     }
 
-    private protected static TlsContext TlsOf(RemoteNode node) => NodeWiring.Of(node.System)!.Local.Tls!;
+    private protected static TransportTls TlsOf(RemoteNode node) => NodeWiring.Of(node.System)!.Local.Tls!;
 
     private protected static IActorRef ActorAt(RemoteNode from, RemoteNode to, TestProbe probe) =>
         from.Provider.ResolveActorRef(probe.Ref.Path.ToStringWithAddress(to.Address));

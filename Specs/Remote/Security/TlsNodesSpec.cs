@@ -60,7 +60,7 @@ public abstract class TlsNodesSpec : IAsyncLifetime
     }
 
     /// <summary>Loads the certificates as a node does.</summary>
-    private protected TlsContext Load(string settings, params Setup[] setups)
+    private protected TransportTls Load(string settings, params Setup[] setups)
     {
         var config = Configuration(Remoting.Udp, $"actor-udp.tls.refresh-interval = 1 h\n{settings}")
             .WithFallback(ConfigurationFactory.FromResource<RemoteSettings>("Akka.Remote.Configuration.Remote.conf"));

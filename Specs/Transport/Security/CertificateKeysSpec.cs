@@ -22,7 +22,7 @@ public sealed class CertificateKeysSpec : IDisposable
     {
         Write($"\uFEFF\r\n  {_old} \r\n\r\n\uFEFF\t{_new}");
 
-        using TlsContext tls = Load(WithSecret), restarted = Load(WithSecret);
+        using TransportTls tls = Load(WithSecret), restarted = Load(WithSecret);
 
         Assert.Equal((TlsMode.Require, 2, null), (tls.Node.Mode, tls.Authorities.Keys.Count, tls.Expiry));
         Assert.Equal((tls.Keys!.Issuer, tls.ResetSecret), (restarted.Keys!.Issuer, restarted.ResetSecret));
@@ -231,12 +231,12 @@ public sealed class CertificateKeysSpec : IDisposable
         Assert.Null(tls.Problem);
     }
 
-    private static TlsContext Load(UdpSettings settings) => TlsContext.Create(
+    private static TransportTls Load(UdpSettings settings) => TransportTls.Create(
         settings with { TlsRefreshInterval = TimeSpan.FromHours(1) }, null, NoLogger.Instance, TimeProvider.System)!;
 
     private static string Error(UdpSettings settings) => Assert.Throws<ConfigurationException>(() => Load(settings)).Message;
 
-    private static void Reload(TlsContext tls)
+    private static void Reload(TransportTls tls)
     {
         tls.Refresh();
         tls.Refresh();

@@ -157,14 +157,14 @@ public sealed class CertificateRotationSpec : IDisposable
         Assert.False(await Connects(node, node));
     }
 
-    private static async Task<bool> Connects(TlsContext dialer, TlsContext listener)
+    private static async Task<bool> Connects(TransportTls dialer, TransportTls listener)
     {
         using var pair = new ExchangePair(dialer, listener);
         await pair.Exchange();
         return pair.Dialer.Message is not null;
     }
 
-    private TlsContext Create()
+    private TransportTls Create()
     {
         var settings = new UdpSettings
         {
@@ -173,7 +173,7 @@ public sealed class CertificateRotationSpec : IDisposable
             TlsTrustedCa = _folder["ca.crt"],
             TlsRefreshInterval = _interval,
         };
-        return TlsContext.Create(settings, null, _log, _clock)!;
+        return TransportTls.Create(settings, null, _log, _clock)!;
     }
 
     private X509Certificate2 Issue(DateTimeOffset notBefore, DateTimeOffset? notAfter = null) =>

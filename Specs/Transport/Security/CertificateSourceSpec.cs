@@ -144,7 +144,7 @@ public sealed class CertificateSourceSpec : IDisposable
     {
         var options = new TlsOptions { Certificate = () => _certificate, TrustedAuthorities = [_authority.Certificate] };
         var settings = new UdpSettings { TlsEnabled = isEnabled, TlsAcceptPlain = acceptsPlain };
-        using var node = TlsContext.Create(settings, options, NoLogger.Instance, TimeProvider.System)!;
+        using var node = TransportTls.Create(settings, options, NoLogger.Instance, TimeProvider.System)!;
 
         Assert.Equal((dialsTls, plainIsAccepted), (node.Node.DialsTls, node.Node.AcceptsPlain));
     }
@@ -160,11 +160,11 @@ public sealed class CertificateSourceSpec : IDisposable
         Assert.NotEqual(first.ResetSecret, other.ResetSecret);
     }
 
-    private static TlsContext? Create(UdpSettings settings)
+    private static TransportTls? Create(UdpSettings settings)
     {
         // A certificate alone prevents the start.
         if (ModeRules.HasCertificate(settings, new()))
             settings = settings with { TlsEnabled = true, TlsPeerNames = ["node"] };
-        return TlsContext.Create(settings, null, NoLogger.Instance, TimeProvider.System);
+        return TransportTls.Create(settings, null, NoLogger.Instance, TimeProvider.System);
     }
 }

@@ -18,7 +18,7 @@ internal sealed class ExchangePair : IDisposable
     private readonly SemaphoreSlim _news = new(0);
     private readonly Random _random;
 
-    public ExchangePair(TlsContext dialer, TlsContext listener, int seed = 1)
+    public ExchangePair(TransportTls dialer, TransportTls listener, int seed = 1)
     {
         _random = new Random(seed);
         Dialer = dialer.Dial(_address, Wake);

@@ -26,7 +26,7 @@ public sealed class PemFileSpec : IDisposable
         File.WriteAllText(_folder["tls.key"], CertificateAuthority.ExportKeyPem(certificate), encoding);
         File.WriteAllText(_folder["ca.crt"], CertificateAuthority.ExportPem(authority.Certificate), encoding);
 
-        using var node = TlsContext.Create(
+        using var node = TransportTls.Create(
             new UdpSettings { TlsEnabled = true }, TlsOptions.FromFolder(_folder.Path), NoLogger.Instance, TimeProvider.System)!;
 
         Assert.Equal(certificate.Thumbprint, node.Certificate.Thumbprint);

@@ -11,7 +11,7 @@ internal sealed class RawDialer : IDisposable
     private readonly TlsPipe _bytes;
     private readonly SslStream _tls;
 
-    public RawDialer(TlsContext listener)
+    public RawDialer(TransportTls listener)
     {
         _bytes = new TlsPipe(() => _news.Release(), PipeScheduler.ThreadPool);
         _tls = new SslStream(_bytes);

@@ -7,7 +7,7 @@ namespace ActorUdp.Specs.Transport.Security;
 /// <summary>Creates the TLS part of a node whose certificates are in memory.</summary>
 internal static class SpecNode
 {
-    public static TlsContext Create(
+    public static TransportTls Create(
         X509Certificate2 certificate,
         X509Certificate2 trusted,
         UdpSettings? settings = null,
@@ -16,7 +16,7 @@ internal static class SpecNode
     {
         var options = new TlsOptions { Certificate = () => certificate, TrustedAuthorities = [trusted], Validator = validator };
         settings = (settings ?? new UdpSettings()) with { TlsEnabled = true };
-        return TlsContext.Create(settings, options, NoLogger.Instance, time ?? TimeProvider.System)!;
+        return TransportTls.Create(settings, options, NoLogger.Instance, time ?? TimeProvider.System)!;
     }
 }
 

@@ -14,8 +14,8 @@ public sealed class TlsExchangeSpec : IDisposable
     private static readonly X509Certificate2 _certificateA = _authority.Issue("node-a");
     private static readonly X509Certificate2 _certificateB = _authority.Issue("node-b");
 
-    private readonly TlsContext _a;
-    private readonly TlsContext _b;
+    private readonly TransportTls _a;
+    private readonly TransportTls _b;
 
     public TlsExchangeSpec()
     {

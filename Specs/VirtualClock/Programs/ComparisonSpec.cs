@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using ActorUdp.TestKit;
 using Akka.Actor;
 using Akka.Cluster.Hosting;

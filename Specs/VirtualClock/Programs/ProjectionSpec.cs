@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using ActorUdp.Specs.VirtualClock.Payments;
 using ActorUdp.TestKit;
 using Votes;

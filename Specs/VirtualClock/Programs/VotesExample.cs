@@ -1,5 +1,4 @@
 // The first example of docs/reference/testkit.md. DocumentSpec in Specs/TestKit compares the two.
-using System.Net.Http.Json;
 using ActorUdp.TestKit;
 
 namespace ActorUdp.Specs.VirtualClock.Programs;

@@ -18,7 +18,7 @@ internal interface IRemoting
     const int MaximumHeader = 64 << 10;
 
     /// <summary>This node's certificate, which Akka's TCP transport may use as well. Null without a certificate.</summary>
-    TlsContext? Tls { get; }
+    TransportTls? Tls { get; }
 
     /// <summary>
     /// Bytes of messages that wait outside the send queues, because these are full or a node doesn't answer. Thread-safe.

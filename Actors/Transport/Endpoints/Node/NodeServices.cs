@@ -31,7 +31,7 @@ internal sealed class NodeServices
         Clock = new TransportClock(Environment.Time);
         Callbacks = new CallbackLog(Log, Environment.Time);
         Tls = remoting is null
-            ? TlsContext.Create(settings, TlsOptionsOf(system), Log, Environment.Time, AkkaPorts.OfOtherProvider(system))
+            ? TransportTls.Create(settings, TlsOptionsOf(system), Log, Environment.Time, AkkaPorts.OfOtherProvider(system))
             : remoting.Tls;
         Mesh = new(Settings, Tls?.Settings.TlsMode ?? TlsMode.Auto, Environment.Network, Log, () => remoting?.NeedForUdp);
         Reports = new NodeLog(Clock, Counters, Events, Log) { NamesEachDialer = Tls is { Node.HasMode: true } };
@@ -66,7 +66,7 @@ internal sealed class NodeServices
     public TransportCounters Counters { get; } = new();
 
     /// <summary>This node's certificate and its rules for those of peers. Null without a certificate.</summary>
-    public TlsContext? Tls { get; }
+    public TransportTls? Tls { get; }
 
     public MeshWatch Mesh { get; }
 

@@ -33,7 +33,7 @@ internal sealed class HandshakeAttacker : ISendingEnd
     private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
     private readonly CertificateAuthority _authority = new("an unknown authority");
     private readonly X509Certificate2 _certificate;
-    private readonly TlsContext _tls;
+    private readonly TransportTls _tls;
     private readonly byte[] _clientHello;
     private readonly byte[] _randomBytes = MessageContent.Create(MessageContent.Random, 600);
     private readonly ulong _uid = NewNumber();
@@ -50,7 +50,7 @@ internal sealed class HandshakeAttacker : ISendingEnd
         _socket.Connect(IPEndPoint.Parse(_node.HostAndPort));
         _certificate = _authority.Issue("attacker");
         var options = new TlsOptions { Certificate = () => _certificate, Validator = (_, _, _, _) => true };
-        _tls = TlsContext.Create(new UdpSettings { TlsEnabled = true, TlsRefreshInterval = TimeSpan.FromDays(1) }, options, NoLogger.Instance, TimeProvider.System)!;
+        _tls = TransportTls.Create(new UdpSettings { TlsEnabled = true, TlsRefreshInterval = TimeSpan.FromDays(1) }, options, NoLogger.Instance, TimeProvider.System)!;
         _clientHello = ClientHello();
     }
 

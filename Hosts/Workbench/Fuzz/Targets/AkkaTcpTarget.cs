@@ -14,14 +14,14 @@ internal static class AkkaTcpTarget
 {
     private static readonly ClassicFrames _frames = new(Maximum: 300, IsBigEndian: false);
     private static readonly PeerAddress _source = new("127.0.0.1", 1);
-    private static readonly Lazy<TlsContext?[]> _nodes = new(() => [null, NewNode(TlsMode.Accept), NewNode(TlsMode.Require)]);
+    private static readonly Lazy<TransportTls?[]> _nodes = new(() => [null, NewNode(TlsMode.Accept), NewNode(TlsMode.Require)]);
 
     public static FuzzTarget Target { get; } = new("akka-tcp", Generate, Run, AllocationBound: 256 << 10);
 
-    private static TlsContext NewNode(TlsMode mode)
+    private static TransportTls NewNode(TlsMode mode)
     {
         var (settings, secret) = (new UdpSettings { TlsMode = mode }, Secret.Create());
-        return TlsContext.Create(settings, TlsOptions.FromSecret(() => secret), Akka.Event.NoLogger.Instance,
+        return TransportTls.Create(settings, TlsOptions.FromSecret(() => secret), Akka.Event.NoLogger.Instance,
             TimeProvider.System)!;
     }
 

@@ -12,7 +12,7 @@ namespace ActorUdp.Security;
 /// The certificates and rules of a transport. It creates its TLS handshakes, and reads the certificates again while the node
 /// runs. Thread-safe.
 /// </summary>
-internal sealed class TlsContext : IDisposable
+internal sealed class TransportTls : IDisposable
 {
     private readonly UdpSettings _settings;
     private readonly Lazy<Reloaded<NodeCertificate>> _certificate;
@@ -25,7 +25,7 @@ internal sealed class TlsContext : IDisposable
     private (string Text, DateTime Day) _warned;
     private Func<PeerAddress, bool> _isConnected = _ => false;
 
-    private TlsContext(NodeTls node, ILoggingAdapter log, TimeProvider time)
+    private TransportTls(NodeTls node, ILoggingAdapter log, TimeProvider time)
     {
         var (settings, options) = Node = node;
         var source = new CertificateSource(settings, options, time);
@@ -114,7 +114,7 @@ internal sealed class TlsContext : IDisposable
     /// <exception cref="ConfigurationException">
     /// A certificate can't be used. The message contains the key, its value and the reason.
     /// </exception>
-    public static TlsContext? Create(
+    public static TransportTls? Create(
         UdpSettings settings, TlsOptions? options, ILoggingAdapter log, TimeProvider time, AkkaPorts akka = default)
     {
         if (Protection.Decide(settings, options ?? new(), akka) is not { } node)
