@@ -13,6 +13,7 @@ public sealed class Compiler(string references)
         global using System.IO;
         global using System.Linq;
         global using System.Net.Http;
+        global using System.Net.Http.Json;
         global using System.Threading;
         global using System.Threading.Tasks;
         """;

@@ -90,6 +90,9 @@ internal static class CommonTypes
         typeof(long), typeof(ulong), typeof(Int128), typeof(UInt128), typeof(BigInteger), typeof(Half), typeof(float), typeof(double), typeof(decimal),
         typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan), typeof(Guid), typeof(Version), typeof(Nullable<>),
 
+        // The digits of a BigInteger
+        typeof(nuint), typeof(NativeNumber),
+
         // Pairs and more
         typeof(DictionaryEntry), typeof(KeyValuePair<,>),
         typeof(ValueTuple<>), typeof(ValueTuple<,>), typeof(ValueTuple<,,>), typeof(ValueTuple<,,,>), typeof(ValueTuple<,,,,>), typeof(ValueTuple<,,,,,>),

@@ -14,10 +14,13 @@ internal static class Exclusions
         "Microsoft.VisualStudio", "Mono.Cecil", "MSTest", "nunit", "NUnit3", "testcentric", "testhost", "TUnit", "xunit",
     ];
 
+    // It compiles its factories on the real thread pool, which changes no result.
+    private const string Container = "Microsoft.Extensions.DependencyInjection";
+
     public static bool Allows(string path)
     {
         var name = Path.GetFileNameWithoutExtension(path);
-        if (_own.Contains(name) || name.EndsWith(".resources", StringComparison.Ordinal))
+        if (_own.Contains(name) || name == Container || name.EndsWith(".resources", StringComparison.Ordinal))
             return false;
         return !_testTools.Any(tool => $"{name}.".StartsWith($"{tool}.", StringComparison.OrdinalIgnoreCase));
     }

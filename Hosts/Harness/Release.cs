@@ -16,11 +16,8 @@ public sealed record Release(string Version, string Commit)
             .Select(words => new Release(words[0], words[1])),
     ];
 
-    /// <summary>The target framework of this process, for which each release is built.</summary>
-    public static string Framework => $"net{Environment.Version.Major}.0";
-
     /// <summary>Contains everything that is built from it.</summary>
-    public string Folder => Path.Combine(Cache, "actorudp", "releases", $"{Version}-{Commit}-{Framework}");
+    public string Folder => Path.Combine(Cache, "actorudp", "releases", $"{Version}-{Commit}");
 
     /// <summary>The repository's files at its commit.</summary>
     public string Source => Path.Combine(Folder, "source");
@@ -53,12 +50,12 @@ public sealed record Release(string Version, string Commit)
             ZipFile.ExtractToDirectory(archive, Source);
             File.Delete(archive);
 
-            // This machine may lack the version of .NET for which the release was written.
+            // A later SDK builds it, too, for the release's own version of .NET.
             File.Delete(Path.Combine(Source, "global.json"));
             var pack = await new ToolCall(
                 "dotnet", "pack", Path.Combine(Source, "Actors", "Packages.slnf"), "-c", "Release", "-nologo", "-v", "quiet",
                 "-nodeReuse:false", "-o", Packages, $"-p:Version={Version}", "-p:IsRelease=true", "-p:RunAnalyzers=false",
-                "-p:NuGetAudit=false", $"-p:TargetFramework={Framework}", "-p:TreatWarningsAsErrors=false").TryRunAsync(cancelled);
+                "-p:NuGetAudit=false", "-p:TreatWarningsAsErrors=false", "-p:RollForward=Major").TryRunAsync(cancelled);
             if (!pack.IsSuccess)
                 throw new ToolException($"release {Version} can't be built:\n{pack.StandardOutput}{pack.StandardError}");
             Directory.Delete(Path.Combine(Source, "artifacts"), recursive: true);

@@ -137,8 +137,8 @@ internal static class Builds
                 await RunAsync(Path.Combine(Readme.Repository, "Specs", "precompile"), Path.GetDirectoryName(_artifacts)!, binaries);
         });
         Directory.SetLastWriteTimeUtc(program, DateTime.UtcNow);
-        var tool = Path.Combine(command, "tools", Harness.Release.Framework, "any", "ActorUdp.Cli.dll");
-        return new(version, source, packages, tool, binaries);
+        var framework = Directory.GetDirectories(Path.Combine(command, "tools")).Single();
+        return new(version, source, packages, Path.Combine(framework, "any", "ActorUdp.Cli.dll"), binaries);
     }
 
     private static string HashOfProgram()

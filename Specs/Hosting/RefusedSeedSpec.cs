@@ -73,12 +73,14 @@ public sealed class RefusedSeedSpec : IDisposable
         await IsHeldBack(first, seed, "issued by CN=old authority");
     }
 
-    [Fact]
+    [Theory]
     [Trait("Category", "Slow")]
-    public async Task A_seed_node_that_refuses_a_certificate_over_TCP_counts_too()
+    [InlineData("")]
+    [InlineData("actor-udp.tls.mode = require")]
+    public async Task A_seed_node_that_refuses_a_certificate_over_TCP_counts_too(string mode)
     {
         await using var seed = await Found(Start(OnlyTcp, Write("seed", _old, _old)));
-        await using var first = await Start(OnlyTcp, Write("first", _new, _old));
+        await using var first = await Start($"{OnlyTcp}\n{mode}", Write("first", _new, _old));
 
         // Akka ends the node if the connection closes before it has seen the end of the handshake.
         var isHeldBack = IsHeldBack(first, seed, "whether it refuses this node's certificate");

@@ -111,6 +111,7 @@ public sealed class AllowListSpec : IAsyncDisposable
 
         Assert.Equal(value.GetType(), read.Value.GetType());
         Assert.Equivalent(value, read.Value, strict: true);
+        Assert.Equal($"{value}", $"{read.Value}");
     }
 
     [Fact]

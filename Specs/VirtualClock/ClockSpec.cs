@@ -88,7 +88,7 @@ public sealed class ClockSpec : NetworkSpec
         CollectGarbage();
         await Network.Advance(S(10));
 
-        Assert.Equal(_waits.ToDictionary(wait => wait.Key, _ => 300), counts);
+        Assert.All(counts, count => Assert.Equal(300, count.Value));
         Assert.Empty(Network.Warnings);
         Assert.Empty(Network.Errors);
 

@@ -106,8 +106,8 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
             // DotNetty says nothing before it has accepted this node. So a server may be one if it has asked for a certificate,
             // or if the address of a node begins with akka.ssl.tcp.
             var stream = handshake.Stream;
-            var isNode = handshake.IsAgreed
-                || (stream.IsAuthenticated && (stream.IsMutuallyAuthenticated || local.Tcp.Scheme != "tcp"));
+            var mayBeDotNetty = stream.IsAuthenticated && (stream.IsMutuallyAuthenticated || local.Tcp.Scheme != "tcp");
+            var isNode = handshake.IsAgreed || handshake.IsEndedByPeer || mayBeDotNetty;
             if (!handshake.IsAgreed)
                 await CloseAsync(stream).ConfigureAwait(false);
             return new(Runs: handshake.Failure is null, TlsProblem: handshake.Failure?.Text, IsNode: isNode);

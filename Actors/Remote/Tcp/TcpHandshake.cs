@@ -27,6 +27,9 @@ internal sealed class TcpHandshake(TransportTls tls, TlsCarrier carrier, PeerAdd
     /// <summary>Whether both ends know the result, and can repeat the handshake. DotNetty can't.</summary>
     public bool IsAgreed { get; private set; }
 
+    /// <summary>Whether the server has shown its certificate, and then ended the handshake.</summary>
+    public bool IsEndedByPeer { get; private set; }
+
     /// <summary>Another handshake on the same connection.</summary>
     public TcpHandshake Next() => new(tls, carrier, peer, isDial);
 
@@ -44,6 +47,11 @@ internal sealed class TcpHandshake(TransportTls tls, TlsCarrier carrier, PeerAdd
                 turns.OnProven();
             if (Stream.NegotiatedApplicationProtocol == _protocol)
                 await AgreeAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (AuthenticationException) when (isDial && _isChecked && !Stream.IsAuthenticated)
+        {
+            IsEndedByPeer = true;
+            Failure ??= TransportTls.EndedBy(peer);
         }
         catch (Exception e) when (e is AuthenticationException or CryptographicException)
         {

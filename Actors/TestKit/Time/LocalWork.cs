@@ -24,7 +24,7 @@ internal sealed class LocalWork : IDisposable
     private static readonly FieldInfo? _queue = _localsType?.GetField("workStealingQueue", Any);
     private static readonly MethodInfo? _steal = _queue?.FieldType.GetMethod("TrySteal", [typeof(bool).MakeByRefType()]);
     private static readonly MethodInfo? _hide = _pool?.GetType().GetNestedType("WorkStealingQueueList", Any)?.GetMethod("Remove");
-    private static readonly MethodInfo? _execute = typeof(Task).GetMethod("ExecuteFromThreadPool", Any, [typeof(Thread)]);
+    private static readonly MethodInfo? _execute = typeof(Task).GetMethod("ExecuteDirectly", Any, [typeof(Thread)]);
     private static readonly FieldInfo? _action = typeof(Task).GetField("m_action", Any);
     private static readonly bool _isSupported =
         !new object?[] { _create, _locals, _steal, _hide, _execute, _action }.Contains(null)
@@ -90,7 +90,11 @@ internal sealed class LocalWork : IDisposable
             _locals!.SetValue(null, _previous);
     }
 
-    private static string? AssemblyOf(object? work)
+    private static string? AssemblyOf(object? work) => (TaskInternals.RuntimeAsyncCodeOf(work) ?? CodeOf(work)) is { } code
+        ? _names.GetOrAdd(code.Assembly, static owner => owner.GetName().Name)
+        : null;
+
+    private static Type? CodeOf(object? work)
     {
         if (work is not Task task || !_isSupported)
             return null;
@@ -98,10 +102,9 @@ internal sealed class LocalWork : IDisposable
         // Task.Run sets this option. Libraries use it for work that blocks.
         if (task.CreationOptions.HasFlag(TaskCreationOptions.DenyChildAttach))
             return null;
-        var code = work.GetType().GenericTypeArguments is [_, var method] && method.IsAssignableTo(typeof(IAsyncStateMachine))
+        return work.GetType().GenericTypeArguments is [_, var method] && method.IsAssignableTo(typeof(IAsyncStateMachine))
             ? method
             : (_action!.GetValue(work) as Delegate)?.Method.DeclaringType;
-        return code is null ? null : _names.GetOrAdd(code.Assembly, static owner => owner.GetName().Name);
     }
 
     private static (object, Steal) CreateQueue()

@@ -13,6 +13,8 @@ internal static class TaskInternals
     private static readonly PropertyInfo? _context = typeof(Task).GetProperty("CapturedContext", Any);
     private static readonly FieldInfo? _next =
         Type.GetType("System.Threading.Tasks.ContinueWithTaskContinuation")?.GetField("m_task", Any);
+    private static readonly FieldInfo? _awaitAction =
+        Type.GetType("System.Threading.Tasks.AwaitTaskContinuation")?.GetField("m_action", Any);
     private static readonly FieldInfo? _timer = typeof(CancellationTokenSource).GetField("_timer", Any);
 
     public static bool IsSupported { get; } =
@@ -23,10 +25,19 @@ internal static class TaskInternals
 
     public static void SetTimer(CancellationTokenSource source, ITimer timer) => _timer!.SetValue(source, timer);
 
-    /// <summary>The context in which work of the thread pool will run. An async method keeps it as its task's state.</summary>
-    public static ExecutionContext? ContextOf(object work) => work is Task && IsSupported
-        ? _state!.GetValue(work) as ExecutionContext ?? _context!.GetValue(work) as ExecutionContext
-        : null;
+    /// <summary>The context in which work of the thread pool will run. An async method keeps it in its task's state.</summary>
+    public static ExecutionContext? ContextOf(object work)
+    {
+        if (ContinuationOf(work) is { } continuation)
+            return RuntimeAsyncInternals.ContextOf(continuation);
+        return work is Task && IsSupported
+            ? _state!.GetValue(work) as ExecutionContext ?? _context!.GetValue(work) as ExecutionContext
+            : null;
+    }
+
+    /// <summary>The type whose method the work continues, if .NET itself has suspended that method.</summary>
+    public static Type? RuntimeAsyncCodeOf(object? work) =>
+        ContinuationOf(work) is { } continuation ? RuntimeAsyncInternals.MethodOf(continuation)?.DeclaringType : null;
 
     /// <summary>Whether a task has failed, and nobody has awaited it or read its exception.</summary>
     public static bool IsUnobserved(Task task)
@@ -46,5 +57,14 @@ internal static class TaskInternals
         return _next!.DeclaringType!.IsInstanceOfType(first) && _next.GetValue(first) is Task next
             ? _action!.GetValue(next) as Delegate
             : null;
+    }
+
+    private static object? ContinuationOf(object? work)
+    {
+        // An awaiter that is no task only gets a delegate.
+        if (_awaitAction?.DeclaringType!.IsInstanceOfType(work) == true)
+            work = (_awaitAction.GetValue(work) as Delegate)?.Target;
+        var candidate = work is Task && IsSupported ? _state!.GetValue(work) : work;
+        return RuntimeAsyncInternals.IsContinuation(candidate) ? candidate : null;
     }
 }

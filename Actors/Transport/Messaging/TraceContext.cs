@@ -17,6 +17,7 @@ internal static class TraceContext
 
     private const int TraceIdLength = 16;
     private const int SpanIdLength = 8;
+    private const ActivityTraceFlags KnownFlags = ActivityTraceFlags.Recorded | ActivityTraceFlags.RandomTraceId;
 
     private static readonly ActivitySource _source = new(TransportMetrics.MeterName);
 
@@ -31,7 +32,7 @@ internal static class TraceContext
         target[0] = Mark;
         activity.TraceId.CopyTo(target.Slice(1, TraceIdLength));
         activity.SpanId.CopyTo(target.Slice(1 + TraceIdLength, SpanIdLength));
-        target[Length - 1] = (byte)(activity.ActivityTraceFlags & ActivityTraceFlags.Recorded);
+        target[Length - 1] = (byte)(activity.ActivityTraceFlags & KnownFlags);
     }
 
     /// <summary>Reads the context, if the message has one. Any bytes are allowed.</summary>
@@ -49,7 +50,7 @@ internal static class TraceContext
             return false;
         ReadOnlySpan<byte> trace = message.Slice(1, TraceIdLength), span = message.Slice(1 + TraceIdLength, SpanIdLength);
         if (trace.ContainsAnyExcept((byte)0) && span.ContainsAnyExcept((byte)0))
-            traceParent = $"00-{Convert.ToHexStringLower(trace)}-{Convert.ToHexStringLower(span)}-0{message[Length - 1] & 1}";
+            traceParent = $"00-{Convert.ToHexStringLower(trace)}-{Convert.ToHexStringLower(span)}-0{message[Length - 1] & (int)KnownFlags}";
         message = message[Length..];
         return true;
     }

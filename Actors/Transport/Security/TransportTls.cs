@@ -138,21 +138,36 @@ internal sealed class TransportTls : IDisposable
     /// <param name="tls">The connection.</param>
     /// <param name="peer">The address.</param>
     /// <param name="cancellationToken">Cancels the attempt.</param>
-    /// <returns>Why the certificate is refused; null if it is accepted.</returns>
+    /// <returns>Why one of the certificates is refused; null if the handshake has succeeded.</returns>
     /// <exception cref="Exception">The handshake can't be completed.</exception>
     public async Task<SecureExchangeFailure?> CheckOverTcpAsync(
         SslStream tls, PeerAddress peer, CancellationToken cancellationToken)
     {
         SecureExchangeFailure? refusal = null;
+        var isChecked = false;
         var options = ClientOptions(peer, (_, certificate, chain, errors) =>
         {
             refusal = Rules.Check(certificate as X509Certificate2, chain, errors, peer.HostAndPort, peer);
+            isChecked = true;
             return true;
         });
         options.ApplicationProtocols = null;
-        await tls.AuthenticateAsClientAsync(options, cancellationToken).ConfigureAwait(false);
-        return refusal;
+        try
+        {
+            await tls.AuthenticateAsClientAsync(options, cancellationToken).ConfigureAwait(false);
+            return refusal;
+        }
+        catch (AuthenticationException) when (isChecked)
+        {
+            return refusal ?? EndedBy(peer);
+        }
     }
+
+    /// <summary>A server has shown its certificate, and then ended the handshake. DotNetty refuses a client like that.</summary>
+    public static SecureExchangeFailure EndedBy(PeerAddress peer) => new(
+        SecureExchangeProblem.RejectedByPeer,
+        $"{peer.HostAndPort} ends the TLS handshake over TCP. Its log says whether it refuses this node's certificate",
+        "");
 
     /// <summary>Tells a rotation of the keys about the other nodes.</summary>
     /// <param name="users">Returns those that must not be cut off.</param>

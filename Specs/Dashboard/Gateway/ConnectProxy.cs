@@ -17,6 +17,9 @@ internal sealed class ConnectProxy : IDisposable
 
     public Uri Url => new($"http://{_listener.LocalEndpoint}");
 
+    /// <summary>Whether it refuses every password.</summary>
+    public bool Refuses { get; init; }
+
     /// <summary>The last server that a client has connected to.</summary>
     public string? Target { get; private set; }
 
@@ -44,7 +47,8 @@ internal sealed class ConnectProxy : IDisposable
             while ((request = await ReadHead(stream)).Length > 0)
             {
                 var words = request.Split(' ');
-                if (words[0] != "CONNECT" || !request.Contains("\r\nProxy-Authorization: Basic ", StringComparison.OrdinalIgnoreCase))
+                var hasPassword = request.Contains("\r\nProxy-Authorization: Basic ", StringComparison.OrdinalIgnoreCase);
+                if (words[0] != "CONNECT" || !hasPassword || Refuses)
                 {
                     await stream.WriteAsync("HTTP/1.1 407 Password\r\nProxy-Authenticate: Basic realm=\"spec\"\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
                     continue;

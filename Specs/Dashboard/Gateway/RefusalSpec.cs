@@ -48,7 +48,7 @@ public sealed class RefusalSpec
     public async Task The_error_says_that_the_proxy_refuses_without_the_password_for_it()
     {
         await using var node = await GatewayNode.Start();
-        using var proxy = new ConnectProxy();
+        using var proxy = new ConnectProxy { Refuses = true };
         var client = node.StartClient(configure: options => options.Proxy = new WebProxy(new UriBuilder(proxy.Url) { UserName = "ada", Password = "secret" }.Uri));
         var problem = await WhyUnavailable(client, node.Address);
 

@@ -60,6 +60,16 @@ public sealed class DepthSpec
         Assert.True(Tangles.AreAlike(message, await pair.Send(message)));
     }
 
+    [Fact]
+    public async Task A_large_integer_arrives_with_our_Hyperion_and_is_refused_with_Akkas()
+    {
+        await using FormatPair ours = new(Format.Hyperion), akkas = new(Format.AkkasHyperion);
+        var message = new Tangle { Content = System.Numerics.BigInteger.Pow(10, 40) };
+
+        Assert.Equal(message.Content, Assert.IsType<Tangle>(await ours.Send(message)).Content);
+        Assert.Contains("BigInteger", await akkas.Refusal(message), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(Format.Json, 60, 64, "64")]
     [InlineData(Format.Json, 60, 200_000, "1,000")]

@@ -158,7 +158,7 @@ public sealed class TraceSpec : IDisposable
         peer.Run(() => peer.Connection.IsDrained);
 
         Assert.Null((await inbox.Next()).TraceParent);
-        Assert.Equal($"00-{new string('f', 32)}-{new string('f', 16)}-01", (await inbox.Next()).TraceParent);
+        Assert.Equal($"00-{new string('f', 32)}-{new string('f', 16)}-03", (await inbox.Next()).TraceParent);
         Assert.Equal(MessageDropReason.BadEnvelope, (await drops.Next()).Reason);
         Assert.Equal(MessageDropReason.BadEnvelope, (await drops.Next()).Reason);
         Assert.Equal(2, handled);

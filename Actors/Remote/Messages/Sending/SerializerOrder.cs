@@ -70,7 +70,7 @@ internal sealed class SerializerOrder(LocalNode local, DeadLetterLog deadLetters
                 return TryAdd(outgoing, lane, needsTurn || isBackedUp);
 
             // It overtakes no object, and the budget may have room for its bytes.
-            if (!IsLong(lane))
+            if (!MustFollow(lane))
                 return TryAdd(outgoing, lane, needsTurn);
             _deadLetters.Reject(outgoing.Message, outgoing.Sender, outgoing.Recipient, why);
             return true;
