@@ -134,6 +134,9 @@ public sealed class LongDurationsSpec
             () => Cluster.Get(stayer.System).State.Members.Count(member => member.Status == MemberStatus.Up) == 1,
             () => "The leaver is still up.");
         Assert.Empty(errors.Found);
+
+        // Otherwise, the stayer's own leave would then wait for that failure detector.
+        Cluster.Get(stayer.System).Down(leaver.Address);
     }
 
     /// <summary>Collects the errors of timers and sums. Unlike an actor, it outlives its system.</summary>

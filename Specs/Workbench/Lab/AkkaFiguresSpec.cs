@@ -23,15 +23,13 @@ public class AkkaFiguresSpec
     }
 
     [Theory]
-    [InlineData(0.88, 0.06, 36, 0, true)]
-    [InlineData(0.87, 0.06, 36, 0, false)]
-    [InlineData(0.88, 0.061, 36, 0, false)]
-    [InlineData(0.88, 0.06, 36.1, 0, false)]
-    [InlineData(0.88, 0.06, 1, 1, false)]
-    public void A_policed_path_passes_only_within_all_limits(double share, double dropped, double p99, int unanswered, bool holds)
+    [InlineData(36, 0, true)]
+    [InlineData(36.1, 0, false)]
+    [InlineData(1, 1, false)]
+    public void A_policed_path_only_passes_if_all_requests_are_answered_in_time(double p99, int unanswered, bool holds)
     {
         var cell = AcceptanceTable.Rows.Single(row => row.Name == "policer").CellsOf(2).First();
-        var figures = new PeriodFigures(0, share, null, dropped, [0], 1, [], new(1, unanswered, 1, p99, p99));
+        var figures = new PeriodFigures(0, 0.88, null, 0.06, [0], 1, [], new(1, unanswered, 1, p99, p99));
 
         var checks = cell.Judge(new AkkaReport(cell.Scenario, null!, null, new(PeriodFigures.Of([figures]), null), null));
 

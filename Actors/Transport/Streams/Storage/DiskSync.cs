@@ -33,7 +33,7 @@ internal static partial class DiskSync
     /// <summary>Makes the content of a file durable. A file system that can't do that confirms nothing, so this fails there.</summary>
     public static void Flush(SafeFileHandle file)
     {
-        // Elsewhere, this method of .NET 10 misses all errors.
+        // Elsewhere, this method ignores a file system that can't flush.
         if (OperatingSystem.IsWindows())
         {
             RandomAccess.FlushToDisk(file);
