@@ -1,10 +1,12 @@
-// What Debian's libstdc++, libgcc and OpenSSL need of glibc, and musl lacks. Only for `./actorudp platforms`. Neither .NET nor
-// ActorUdp calls any of it.
+// What Debian's libstdc++, libgcc and OpenSSL need of glibc, and musl lacks. Only for `./actorudp platforms`. ActorUdp calls
+// none of it.
 #define _GNU_SOURCE
 #include <link.h>
+#include <pthread.h>
 #include <stdarg.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
 #include <time.h>
@@ -15,8 +17,27 @@ char __libc_single_threaded = 0;
 unsigned int __cpu_model[4];
 int __cpu_indicator_init(void) { return 0; }
 
-// The destructors of threads' variables don't run. The processes are short.
-int __cxa_thread_atexit_impl(void (*destructor)(void *), void *object, void *library) { return 0; }
+// .NET learns of a thread's end from the destructor of a thread's variable. The last one that was added runs first.
+struct ending { void (*destructor)(void *); void *object; struct ending *next; };
+static pthread_key_t endings;
+
+static void end_thread(void *first)
+{
+    for (struct ending *ending = first, *next; ending; ending = next) {
+        ending->destructor(ending->object);
+        next = ending->next;
+        free(ending);
+    }
+}
+
+__attribute__((constructor)) static void create_endings(void) { pthread_key_create(&endings, end_thread); }
+
+int __cxa_thread_atexit_impl(void (*destructor)(void *), void *object, void *library)
+{
+    struct ending *ending = malloc(sizeof *ending);
+    *ending = (struct ending) { destructor, object, pthread_getspecific(endings) };
+    return pthread_setspecific(endings, ending);
+}
 
 size_t __strftime_l(char *text, size_t size, const char *format, const struct tm *time, locale_t locale)
 {
