@@ -2,7 +2,9 @@ using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote.HandOff;
 
-/// <summary>Applies the <see cref="Intake{TActor}"/> to entities or singletons during one wait for them. Owned by that wait.</summary>
+/// <summary>
+/// Applies the <see cref="Intake{TActor}"/> to entities or singletons during one wait for them. Owned by that wait.
+/// </summary>
 internal sealed class Intakes(LossReports reports)
 {
     private readonly Families<IActorRef> _families = ActorInternals.Watch();
@@ -14,7 +16,8 @@ internal sealed class Intakes(LossReports reports)
     public void Limit(IActorRef head, long until, long now)
     {
         // Any other stop message waits behind the stash, so Akka alone would let the actor finish.
-        if (head is not ActorRefWithCell { Parent: ActorRefWithCell parent } || !parent.Underlying.Props.Arguments.OfType<PoisonPill>().Any())
+        if (head is not ActorRefWithCell { Parent: ActorRefWithCell parent }
+            || !parent.Underlying.Props.Arguments.OfType<PoisonPill>().Any())
             return;
         foreach (var actor in Unwrap(head))
         {

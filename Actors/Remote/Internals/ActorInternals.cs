@@ -206,7 +206,8 @@ internal static class ActorInternals
 
     /// <param name="owner">An actor, or the stash of a persistent actor, which wraps two others.</param>
     private static IEnumerable<AbstractStash> StashesOf(object? owner) => owner is null ? [] : FieldsOf(owner.GetType())
-        .Select(field => field.GetValue(owner)).OfType<IStash>().Where(stash => stash is AbstractStash || IsOfAkka(stash.GetType()))
+        .Select(field => field.GetValue(owner)).OfType<IStash>()
+        .Where(stash => stash is AbstractStash || IsOfAkka(stash.GetType()))
         .SelectMany(stash => stash is AbstractStash plain ? [plain] : StashesOf(stash));
 
     private static StashedMessage? FirstIn(AbstractStash stash)

@@ -32,7 +32,8 @@ internal static class AkkaTls
     /// <param name="log">Receives changes of the certificates, and problems with new ones.</param>
     /// <param name="time">The time at which certificates must be valid.</param>
     /// <exception cref="ConfigurationException">A certificate can't be used, or another setting is invalid.</exception>
-    public static TransportTls? Create(ActorSystemSetup setup, Config config, string section, ILoggingAdapter log, TimeProvider time)
+    public static TransportTls? Create(
+        ActorSystemSetup setup, Config config, string section, ILoggingAdapter log, TimeProvider time)
     {
         var own = setup.Get<TlsSetup>() is { HasValue: true } found ? found.Value : null;
         var defaults = Add(RemoteDefaults.Settings, config, section);
@@ -123,7 +124,8 @@ internal static class AkkaTls
     /// <param name="setup">The setup for UDP, with a certificate.</param>
     public static DotNettySslSetup ToAkka(TlsSetup setup)
     {
-        TransportTls Context() => setup.Context ?? throw new InvalidOperationException("The actor system must use the provider that WithActorUdp sets.");
+        TransportTls Context() =>
+            setup.Context ?? throw new InvalidOperationException("The actor system must use the provider that WithActorUdp sets.");
         var akka = DotNettySslSetup.FromSource(
             TlsCertificateSource.FromCallback(() => Context().Certificate),
             suppressValidation: false,

@@ -5,8 +5,8 @@ using System.Reflection;
 namespace ActorUdp.TestKit.Time;
 
 /// <summary>
-/// Reads the <i>continuations</i> of async methods that have no state machine, because .NET itself suspends them. Its libraries are
-/// compiled like that, and applications may be. Each continuation is one method that waits, and points to its caller's.
+/// Reads the <i>continuations</i> of async methods that have no state machine, because .NET itself suspends them. Its libraries
+/// are compiled like that, and applications may be. Each continuation is one method that waits, and points to its caller's.
 /// </summary>
 internal static class RuntimeAsyncInternals
 {
@@ -21,13 +21,15 @@ internal static class RuntimeAsyncInternals
     private static readonly bool _isSupported = !new object?[] { _next, _resumeInfo, _getContext, _methodAt }.Contains(null)
         && _resumeInfo!.FieldType.GetElementType()?.GetFields(Any) is [_, { Name: "DiagnosticIP" }];
 
-    public static bool IsContinuation([NotNullWhen(true)] object? candidate) => _isSupported && _type!.IsInstanceOfType(candidate);
+    public static bool IsContinuation([NotNullWhen(true)] object? candidate) =>
+        _isSupported && _type!.IsInstanceOfType(candidate);
 
     /// <summary>The context in which the first method continues.</summary>
     public static ExecutionContext? ContextOf(object first)
     {
         object?[] context = [null];
-        return From(first).Any(continuation => (bool)_getContext!.Invoke(continuation, context)!) ? (ExecutionContext?)context[0] : null;
+        return From(first).Any(continuation => (bool)_getContext!.Invoke(continuation, context)!)
+            ? (ExecutionContext?)context[0] : null;
     }
 
     /// <summary>The first method that continues. Continuations before it only fetch the result of a task.</summary>

@@ -91,7 +91,8 @@ public static class SettingsValidator
             var settings = UdpSettings.CreateFromRoot(config, out _);
             problems =
             [
-                .. CheckCertificates(() => TransportTls.Create(settings, null, NoLogger.Instance, TimeProvider.System)), .. problems,
+                .. CheckCertificates(() => TransportTls.Create(settings, null, NoLogger.Instance, TimeProvider.System)),
+                .. problems,
             ];
         }
         return problems;

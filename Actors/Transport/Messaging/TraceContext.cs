@@ -50,7 +50,10 @@ internal static class TraceContext
             return false;
         ReadOnlySpan<byte> trace = message.Slice(1, TraceIdLength), span = message.Slice(1 + TraceIdLength, SpanIdLength);
         if (trace.ContainsAnyExcept((byte)0) && span.ContainsAnyExcept((byte)0))
-            traceParent = $"00-{Convert.ToHexStringLower(trace)}-{Convert.ToHexStringLower(span)}-0{message[Length - 1] & (int)KnownFlags}";
+        {
+            var flags = message[Length - 1] & (int)KnownFlags;
+            traceParent = $"00-{Convert.ToHexStringLower(trace)}-{Convert.ToHexStringLower(span)}-0{flags}";
+        }
         message = message[Length..];
         return true;
     }

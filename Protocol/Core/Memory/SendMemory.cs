@@ -61,7 +61,9 @@ internal sealed class SendMemory(long limit, Action? beforeAllocation)
     /// <summary>Whether a message fits without the reserve.</summary>
     public bool Admits(long size) => InReserve + size <= 0;
 
-    /// <summary>Giving way takes time, and the heap must hold the old and the new messages until then. That has this limit.</summary>
+    /// <summary>
+    /// Giving way takes time, and the heap must hold the old and the new messages until then. That has this limit.
+    /// </summary>
     public bool IsWithinMargin(long size) => Used + size <= limit + (2 * _reserve);
 
     /// <summary>Whether a message for a peer that answers fits, if the silent peers give way.</summary>

@@ -17,7 +17,8 @@ public sealed class IntakeSpec
     [Theory]
     [InlineData(4, 40, 50)]
     [InlineData(10, 30, 5)]
-    public void It_stays_open_if_the_backlog_ends_in_time(int orders, int write, int child) => Assert.Null(ClosesAt(orders, write, child));
+    public void It_stays_open_if_the_backlog_ends_in_time(int orders, int write, int child) =>
+        Assert.Null(ClosesAt(orders, write, child));
 
     [Fact]
     public void It_stays_open_if_its_jobs_have_one_step() => Assert.Null(ClosesAt(orders: 100, write: 40, child: 0));
@@ -39,7 +40,10 @@ public sealed class IntakeSpec
         {
             var stored = Math.Min(now / write, orders);
             if (actor == "entity")
-                return new(stored, Kept: orders - stored) { FirstStashed = stored + 1 < orders ? new(stash[stored + 1], null) : null };
+                return new(stored, Kept: orders - stored)
+                {
+                    FirstStashed = stored + 1 < orders ? new(stash[stored + 1], null) : null,
+                };
             var done = child == 0 ? stored : Enumerable.Range(1, stored).Count(order => EndOf(order) <= now);
             return new(Math.Min(done + 1, stored), IsRunning: done < stored, Queued: Math.Max(0, stored - done - 1));
         }

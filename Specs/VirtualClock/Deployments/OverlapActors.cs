@@ -28,7 +28,8 @@ internal sealed class Books(SimulatedNetwork network)
 
     public int HalfDone => Volatile.Read(ref _halfDone);
 
-    public string[] Faults => [.. _open.OrderBy(open => open.Value).Select(open => $"{open.Key} of {open.Value} is lost"), .. _faults];
+    public string[] Faults =>
+        [.. _open.OrderBy(open => open.Value).Select(open => $"{open.Key} of {open.Value} is lost"), .. _faults];
 
     public Entry NewEntry(string entity)
     {
@@ -50,7 +51,8 @@ internal sealed class Books(SimulatedNetwork network)
     public bool Lives(string path) => _living.Keys.Any(life => life.Path == path && life.Node.IsRunning);
 
     /// <summary>Notes the entities and the singleton of a node.</summary>
-    public void Watch(SimulatedNode node) => ((ExtendedActorSystem)node.System).ActorPipelineResolver.Register(new Observer(this, node));
+    public void Watch(SimulatedNode node) =>
+        ((ExtendedActorSystem)node.System).ActorPipelineResolver.Register(new Observer(this, node));
 
     private sealed class Observer(Books books, SimulatedNode node) : ActorProducerPluginBase
     {

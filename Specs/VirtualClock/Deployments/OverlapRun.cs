@@ -191,7 +191,8 @@ internal sealed class OverlapRun(Overlap overlap, SimulatedNetwork network)
         var node = network.CreateNode(name, config);
         await network.AtOnce(() => _books.Watch(node));
         node.System.EventStream.Subscribe(new Listener(Log, network, node), typeof(LogEvent));
-        await network.Until(node.Run(() => name == "p" ? StartProxies(node.System) : StartWorker(node.System)), TimeSpan.FromMinutes(1));
+        await network.Until(
+            node.Run(() => name == "p" ? StartProxies(node.System) : StartWorker(node.System)), TimeSpan.FromMinutes(1));
         return Cluster.Get(node.System);
     }
 
@@ -215,9 +216,11 @@ internal sealed class OverlapRun(Overlap overlap, SimulatedNetwork network)
         var account = Props.Create<Account>(_books, overlap.Backlog?.Child ?? 0);
         await sharding.StartAsync("accounts", account, settings, NewExtractor());
         if (overlap.Backlog is { } backlog)
-            await sharding.StartAsync("orders", backlog.Await > 0 ? Props.Create<Clerk>(_books, backlog) : account, settings, NewExtractor());
+            await sharding.StartAsync(
+                "orders", backlog.Await > 0 ? Props.Create<Clerk>(_books, backlog) : account, settings, NewExtractor());
         var ledger = Props.Create<Ledger>(_books, overlap.SingletonStop);
-        system.ActorOf(ClusterSingletonManager.Props(ledger, Ledger.Finish, ClusterSingletonManagerSettings.Create(system)), "ledger");
+        system.ActorOf(
+            ClusterSingletonManager.Props(ledger, Ledger.Finish, ClusterSingletonManagerSettings.Create(system)), "ledger");
         StartLedgerProxy(system);
         AddTask(system, CoordinatedShutdown.PhaseBeforeServiceUnbind, overlap.OwnTask);
         Array.ForEach(_notedPhases, phase => AddTask(system, phase, seconds: 0));

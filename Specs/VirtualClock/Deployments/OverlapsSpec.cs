@@ -20,7 +20,11 @@ public sealed class OverlapsSpec(ITestOutputHelper output)
     [Fact]
     public async Task A_backlog_leaves_about_as_many_jobs_half_done_as_with_Akka_alone()
     {
-        var overlap = new Overlap(["a", "b"], [new(0, Leave, "a")]) { Write = 40, Backlog = new(Orders: 12, Await: 0, Child: 200, Lead: 50) };
+        var overlap = new Overlap(["a", "b"], [new(0, Leave, "a")])
+        {
+            Write = 40,
+            Backlog = new(Orders: 12, Await: 0, Child: 200, Lead: 50),
+        };
 
         var ours = await Run(overlap, seed: 2);
         var akkas = await OverlapRun.Of(overlap, seed: 2, isAkkaAlone: true);

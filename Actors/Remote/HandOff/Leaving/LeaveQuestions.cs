@@ -24,6 +24,8 @@ internal static class LeaveQuestions
     /// <summary>Followed by the path of a singleton that is about to stop. The answer comes when its proxies hold. Since 0.9.0.</summary>
     public const string HoldNow = "hold-now ";
 
-    /// <summary>The answer has the ID <see cref="Hold"/>, and comes when the member has seen the sender's removal. Since 1.0.</summary>
+    /// <summary>
+    /// The answer has the ID <see cref="Hold"/>, and comes when the member has seen the sender's removal. Since 0.10.0.
+    /// </summary>
     public const string Removed = "removed";
 }

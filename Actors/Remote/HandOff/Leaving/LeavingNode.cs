@@ -142,9 +142,11 @@ internal sealed class LeavingNode(
     private IEnumerable<string?> MovingRolesOf(IEnumerable<LocalSingletons.Manager> managers) =>
         managers.Select(manager => manager.Role).Distinct().Where(neighbours.AnyStays);
 
-    private bool IsOnItsWay(string? role) => Ranks.IsOnItsWay([.. RanksOf(role, other => other.IsOlderThan(members.Cluster.SelfMember))]);
+    private bool IsOnItsWay(string? role) =>
+        Ranks.IsOnItsWay([.. RanksOf(role, other => other.IsOlderThan(members.Cluster.SelfMember))]);
 
-    private IEnumerable<Member> LeaversAheadOf(string? role) => Ranks.LeaversAhead(RanksOf(role, members.Cluster.SelfMember.IsOlderThan));
+    private IEnumerable<Member> LeaversAheadOf(string? role) =>
+        Ranks.LeaversAhead(RanksOf(role, members.Cluster.SelfMember.IsOlderThan));
 
     private IEnumerable<Rank<Member>> RanksOf(string? role, Func<Member, bool> includes)
     {

@@ -15,7 +15,9 @@ internal sealed class Neighbours(LocalNode local, Membership members)
 
     public bool HaveAnswered => _answers.Values.All(answer => answer.IsCompleted);
 
-    /// <summary>The other members that are leaving or exiting, and those that have said that they leave, also if they have ended.</summary>
+    /// <summary>
+    /// The other members that are leaving or exiting, and those that have said that they leave, also if they have ended.
+    /// </summary>
     public IEnumerable<Member> Leavers => _answers.Keys.Where(member => !Stays(member)).Union(members.OtherLeavers());
 
     /// <summary>Whether a member hasn't said that it leaves.</summary>

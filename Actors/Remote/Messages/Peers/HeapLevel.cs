@@ -46,7 +46,8 @@ internal sealed class HeapLevel(TransportEnvironment environment, double part)
             environment.Collector.Collect();
             _live = environment.Collector.InUse;
             _wasBelow = _live + room < _level;
-            _validUntil = environment.Collector.Allocated + (environment.Heap / (_wasBelow ? PartBetweenCollections : PartWhileFull));
+            _validUntil = environment.Collector.Allocated
+                + (environment.Heap / (_wasBelow ? PartBetweenCollections : PartWhileFull));
             return _live;
         }
     }

@@ -118,7 +118,9 @@ internal sealed class LifecycleEvents : MinimalActorRef
         (_isTooLate, Waited) = (true, Stopwatch.GetElapsedTime(start));
     }
 
-    /// <summary>Whether an event of Akka's own remoting tells the application something about the peer that it doesn't know.</summary>
+    /// <summary>
+    /// Whether an event of Akka's own remoting tells the application something about the peer that it doesn't know.
+    /// </summary>
     private bool IsNews(AssociationEvent ofTcp)
     {
         var node = ofTcp.RemoteAddress;

@@ -145,8 +145,11 @@ internal sealed class RemotePeer : KnownPeer
         Snapshot = Snapshot with { Link = link };
     }
 
-    /// <summary>Whether the next message of a lane must stay an object. It then follows when the lane's records have left.</summary>
-    public bool IsBackedUp(int lane) => lane != LaneIds.Control && OverflowQueue.CountOf(lane) > 0 && OverflowQueue.Limits.KeepsObjects;
+    /// <summary>
+    /// Whether the next message of a lane must stay an object. It then follows when the lane's records have left.
+    /// </summary>
+    public bool IsBackedUp(int lane) =>
+        lane != LaneIds.Control && OverflowQueue.CountOf(lane) > 0 && OverflowQueue.Limits.KeepsObjects;
 
     /// <summary>Called at the end of the sender's turn.</summary>
     public void ResumeObjects()

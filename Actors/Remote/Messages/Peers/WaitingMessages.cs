@@ -52,7 +52,9 @@ internal sealed class WaitingMessages(
 
     public WaitingObjects Objects { get; } = new();
 
-    /// <summary>Whether the peer is connected, no answer is overdue, and it has begun to confirm its backlog, if it has one.</summary>
+    /// <summary>
+    /// Whether the peer is connected, no answer is overdue, and it has begun to confirm its backlog, if it has one.
+    /// </summary>
     public bool TakesMessages => !IsSilent && peer.Snapshot.Answers && (_confirmsBacklog || memory.IsSmall(AllBytes));
 
     /// <summary>Whether the peer isn't known to be unreachable. Its answer may be overdue.</summary>
@@ -62,7 +64,8 @@ internal sealed class WaitingMessages(
     public bool MayHaveObjects => MayAnswer && !HasOwnLimit && !peer.Snapshot.IsPlain;
 
     /// <summary>Whether the objects that wait may stay. Otherwise, each one must fit into the budget.</summary>
-    public bool KeepsObjects => Objects.AreKept && MayHaveObjects && !(IsSilent && memory.IsCrowded && memory.IsNextToGiveWay(this));
+    public bool KeepsObjects =>
+        Objects.AreKept && MayHaveObjects && !(IsSilent && memory.IsCrowded && memory.IsNextToGiveWay(this));
 
     /// <summary>Whether giving up what waits outside the send queues would help other peers.</summary>
     public bool HasMuch => !memory.IsSmall(Bytes) || _hasObjects;
@@ -126,7 +129,9 @@ internal sealed class WaitingMessages(
         ? null
         : new(UnsentReason.QueueFull, "too many messages already wait for this node, and this process's memory is nearly full");
 
-    /// <summary>Called in each turn of the sender. A peer that has stopped needs a while to become silent, but confirms nothing.</summary>
+    /// <summary>
+    /// Called in each turn of the sender. A peer that has stopped needs a while to become silent, but confirms nothing.
+    /// </summary>
     public void NoteConfirmed(OutboundConnection connection)
     {
         var confirmed = connection.Transfer.Delivered;

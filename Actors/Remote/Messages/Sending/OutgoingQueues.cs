@@ -114,7 +114,9 @@ internal abstract class OutgoingQueues<TKey>(
         local.Messages.Execute(this);
     }
 
-    /// <summary>Whether the next stage takes no message with a key now. <see cref="Resume"/> must follow. The caller has the lock.</summary>
+    /// <summary>
+    /// Whether the next stage takes no message with a key now. <see cref="Resume"/> must follow. The caller has the lock.
+    /// </summary>
     protected virtual bool MustStall(TKey key) => false;
 
     /// <summary>Passes a message to the next stage.</summary>

@@ -50,7 +50,8 @@ internal sealed class HandshakeAttacker : ISendingEnd
         _socket.Connect(IPEndPoint.Parse(_node.HostAndPort));
         _certificate = _authority.Issue("attacker");
         var options = new TlsOptions { Certificate = () => _certificate, Validator = (_, _, _, _) => true };
-        _tls = TransportTls.Create(new UdpSettings { TlsEnabled = true, TlsRefreshInterval = TimeSpan.FromDays(1) }, options, NoLogger.Instance, TimeProvider.System)!;
+        _tls = TransportTls.Create(
+            new UdpSettings { TlsEnabled = true, TlsRefreshInterval = TimeSpan.FromDays(1) }, options, NoLogger.Instance, TimeProvider.System)!;
         _clientHello = ClientHello();
     }
 

@@ -56,7 +56,8 @@ internal sealed class Intake<TActor>(Families<TActor> families, TActor entity)
     private double TimeNeeded(in Pace own, long now)
     {
         // After the entity's step, it takes one like those that descendants have begun since the first look.
-        var laterStep = Descendants().Where(pace => pace.Since > _firstLookAt).Select(pace => pace.TimeFor(1, now)).Append(0).Max();
+        var laterStep = Descendants().Where(pace => pace.Since > _firstLookAt).Select(pace => pace.TimeFor(1, now))
+            .Append(0).Max();
         var alone = own.TimeFor(own.Last.Backlog, now) + laterStep;
 
         // A descendant at which jobs wait also gets its share of those that follow.

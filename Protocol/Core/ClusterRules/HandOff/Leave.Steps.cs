@@ -75,7 +75,13 @@ internal sealed partial class Leave<TActor>
             Until = HaveYoungerExited,
             Limit = MovePatience,
         },
-        FinishMoves => new() { Applies = node.HandsOver, While = MayServe, Until = () => !node.IsCoordinatorBusy, Limit = MovePatience },
+        FinishMoves => new()
+        {
+            Applies = node.HandsOver,
+            While = MayServe,
+            Until = () => !node.IsCoordinatorBusy,
+            Limit = MovePatience,
+        },
         WorkOffSingletons => WorkOffRule(applies: waitsLong && node.HandsOver, () => node.Singletons),
         Announce => new()
         {
@@ -239,7 +245,9 @@ internal sealed partial class Leave<TActor>
             node.OnUnconfirmed(Waited);
     }
 
-    /// <summary>Gossip keeps Akka's pace, because other actors use that time. A node only hurries it if somebody pays for the wait.</summary>
+    /// <summary>
+    /// Gossip keeps Akka's pace, because other actors use that time. A node only hurries it if somebody pays for the wait.
+    /// </summary>
     private bool HasBecomeExiting()
     {
         if (member.IsExiting)

@@ -3,8 +3,8 @@ using static ActorUdp.Protocol.LeaveStep;
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// Decides what a leaving node waits for. It takes the <see cref="LeaveStep"/>s in their order, and <see cref="RuleOf"/> says what
-/// ends each of them. A phase of Akka's shutdown calls <see cref="Begin"/>, and then <see cref="Poll"/> until that returns true.
+/// Decides what a leaving node waits for. It takes the <see cref="LeaveStep"/>s in their order, and <see cref="RuleOf"/> says
+/// what ends each of them. A phase of Akka's shutdown calls <see cref="Begin"/>, and then <see cref="Poll"/> until that returns true.
 /// Pure. One thread at a time may call these two, and any thread the others. Nanoseconds.
 /// </summary>
 /// <param name="node">The node.</param>

@@ -22,7 +22,9 @@ internal sealed class LeaveBudget(long total, bool isGuess = false)
     /// <summary>The shutdown has begun. Only the first call counts.</summary>
     public void Begin(long now) => Interlocked.CompareExchange(ref _beganAt, now, NotBegun);
 
-    /// <summary>A part of the hand-off begins. The process still lives, so a guess that leaves no time for it was too low.</summary>
+    /// <summary>
+    /// A part of the hand-off begins. The process still lives, so a guess that leaves no time for it was too low.
+    /// </summary>
     public void OnHandOff(long now)
     {
         if (isGuess)

@@ -40,7 +40,9 @@ internal enum LeaveStep
 
     BecomeExiting,
 
-    /// <summary>When the other members have seen that, a coordinator leaves this node out of its writes, and a manager takes over.</summary>
+    /// <summary>
+    /// When the other members have seen that, a coordinator leaves this node out of its writes, and a manager takes over.
+    /// </summary>
     AwaitSeen,
 
     /// <summary>This node's proxies find the singletons that are being handed over.</summary>

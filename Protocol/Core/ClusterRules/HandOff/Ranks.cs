@@ -22,7 +22,9 @@ internal enum MemberCourse
 /// <param name="HasAnnounced">Whether it has said that it will hand its singletons over.</param>
 internal readonly record struct Rank<TMember>(TMember Member, MemberCourse Course, bool HasAnnounced);
 
-/// <summary>Decides what the age of the members means for a singleton. It moves to the oldest one that hasn't exited. Pure.</summary>
+/// <summary>
+/// Decides what the age of the members means for a singleton. It moves to the oldest one that hasn't exited. Pure.
+/// </summary>
 internal static class Ranks
 {
     /// <summary>Whether an older member is handing over singletons that may come to this node.</summary>
