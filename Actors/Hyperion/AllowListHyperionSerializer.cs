@@ -35,8 +35,8 @@ public sealed class AllowListHyperionSerializer : HyperionSerializer
         var allowed = TypeAllowList.Of(own.GetStringList("allowed-types", []));
 
         // Hyperion asks the filter only while it disallows unsafe types; and its own reading of the list is left out.
-        var settings = HyperionSerializerSettings.Create(ConfigurationFactory.ParseString("allowed-types = []")
-            .WithFallback(own));
+        var withoutList = ConfigurationFactory.ParseString("allowed-types = []").WithFallback(own);
+        var settings = HyperionSerializerSettings.Create(withoutList);
         return settings
             .WithSurrogates([.. settings.Surrogates, NativeNumber.Surrogate])
             .WithDisallowUnsafeType(true)

@@ -15,9 +15,11 @@ internal sealed class Intakes(LossReports reports)
     /// <param name="now">The current time.</param>
     public void Limit(IActorRef head, long until, long now)
     {
+        if (head is not ActorRefWithCell { Parent: ActorRefWithCell parent })
+            return;
+
         // Any other stop message waits behind the stash, so Akka alone would let the actor finish.
-        if (head is not ActorRefWithCell { Parent: ActorRefWithCell parent }
-            || !parent.Underlying.Props.Arguments.OfType<PoisonPill>().Any())
+        if (!parent.Underlying.Props.Arguments.OfType<PoisonPill>().Any())
             return;
         foreach (var actor in Unwrap(head))
         {

@@ -34,9 +34,8 @@ internal sealed class HyperionDepth(ExtendedActorSystem system, int maximumSize)
     {
         if (stream.Position > MessageLimitException.LongestWritten(maximumSize) && AkkaJsonSerializer.Outgoing is not null)
             throw MessageLimitException.TooLarge(maximumSize);
-        if (value is nuint and not 0 or nint and not 0 && AkkaJsonSerializer.Outgoing is not null)
-            throw new NotSupportedException(
-                "Hyperion would turn a nint or nuint into 0, and so damage a BigInteger above 31 bits.");
+        if (value is nuint and not 0 && AkkaJsonSerializer.Outgoing is not null)
+            throw new NotSupportedException("Hyperion would turn a nuint into 0, and so damage a BigInteger above 31 bits.");
         if (_depth == 0 && AkkaJsonSerializer.Outgoing is not null)
             HyperionLevels.CompareObjects(session, SameObjects.Instance);
         Enter(new Writing(writer, stream, value, session));

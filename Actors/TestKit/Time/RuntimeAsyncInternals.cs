@@ -28,8 +28,8 @@ internal static class RuntimeAsyncInternals
     public static ExecutionContext? ContextOf(object first)
     {
         object?[] context = [null];
-        return From(first).Any(continuation => (bool)_getContext!.Invoke(continuation, context)!)
-            ? (ExecutionContext?)context[0] : null;
+        var hasContext = From(first).Any(continuation => (bool)_getContext!.Invoke(continuation, context)!);
+        return hasContext ? (ExecutionContext?)context[0] : null;
     }
 
     /// <summary>The first method that continues. Continuations before it only fetch the result of a task.</summary>

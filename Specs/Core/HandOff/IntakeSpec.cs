@@ -39,11 +39,9 @@ public sealed class IntakeSpec
         ActorLoad LoadOf(string actor)
         {
             var stored = Math.Min(now / write, orders);
+            StashedMessage? first = stored + 1 < orders ? new(stash[stored + 1], null) : null;
             if (actor == "entity")
-                return new(stored, Kept: orders - stored)
-                {
-                    FirstStashed = stored + 1 < orders ? new(stash[stored + 1], null) : null,
-                };
+                return new(stored, Kept: orders - stored) { FirstStashed = first };
             var done = child == 0 ? stored : Enumerable.Range(1, stored).Count(order => EndOf(order) <= now);
             return new(Math.Min(done + 1, stored), IsRunning: done < stored, Queued: Math.Max(0, stored - done - 1));
         }

@@ -215,9 +215,9 @@ internal sealed class OverlapRun(Overlap overlap, SimulatedNetwork network)
         var (sharding, settings) = (ClusterSharding.Get(system), ClusterShardingSettings.Create(system));
         var account = Props.Create<Account>(_books, overlap.Backlog?.Child ?? 0);
         await sharding.StartAsync("accounts", account, settings, NewExtractor());
-        if (overlap.Backlog is { } backlog)
-            await sharding.StartAsync(
-                "orders", backlog.Await > 0 ? Props.Create<Clerk>(_books, backlog) : account, settings, NewExtractor());
+        var orders = overlap.Backlog is { Await: > 0 } ? Props.Create<Clerk>(_books, overlap.Backlog) : account;
+        if (overlap.Backlog is not null)
+            await sharding.StartAsync("orders", orders, settings, NewExtractor());
         var ledger = Props.Create<Ledger>(_books, overlap.SingletonStop);
         system.ActorOf(
             ClusterSingletonManager.Props(ledger, Ledger.Finish, ClusterSingletonManagerSettings.Create(system)), "ledger");
