@@ -320,6 +320,9 @@ internal sealed class InboundConnection
     /// <inheritdoc cref="ReceiveLanes.HasNews"/>
     internal bool HasNews => _lanes.HasNews;
 
+    /// <summary>Whether bytes have arrived on a lane that belong to a message which hasn't been polled.</summary>
+    public bool HasBegunMessage(int lane) => _lanes[lane].IsAssembling || _lanes[lane].Unread > 0;
+
     /// <summary>Returns the next message, by priority of the lanes.</summary>
     /// <param name="message">The message. Its payload is valid until the next call.</param>
     /// <returns>False if there is none.</returns>

@@ -56,6 +56,21 @@ public sealed class EndpointThreadSpec
 
     [Theory]
     [MemberData(nameof(Strategies))]
+    public void A_gathered_wake_up_follows_its_turn_without_further_work(IdleStrategyKind strategy)
+    {
+        using var thread = Start(strategy);
+        var steps = new BlockingCollection<string>();
+
+        thread.Execute(new Turn(() => steps.Add($"gathered: {EndpointThread.TryGather(() => steps.Add("woken"))}")));
+
+        Assert.True(steps.TryTake(out var first, _timeout));
+        Assert.True(steps.TryTake(out var second, _timeout));
+        Assert.Equal(("gathered: True", "woken"), (first, second));
+        Assert.False(EndpointThread.TryGather(() => { }));
+    }
+
+    [Theory]
+    [MemberData(nameof(Strategies))]
     public void A_turn_queued_by_another_turn_runs_after_it_on_the_same_thread(IdleStrategyKind strategy)
     {
         using var thread = Start(strategy);

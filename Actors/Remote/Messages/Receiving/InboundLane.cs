@@ -20,6 +20,7 @@ internal sealed class InboundLane : IRunnable
     private readonly ReadAhead _ahead;
     private readonly SerializerRule _serializers;
     private readonly LaneTurn _turn;
+    private readonly Action _scheduleForRecords;
     private int _isScheduled;
     private int _observers;
     private ulong _marker;
@@ -49,6 +50,7 @@ internal sealed class InboundLane : IRunnable
         _executor = isControl ? local.Control : local.Messages;
         _serializers = refs.Serializers;
         _turn = new LaneTurn(peer.Turn.Lanes, Schedule, isControl);
+        _scheduleForRecords = ScheduleForRecords;
         _ahead = new ReadAhead(peer, this, _turn, delivery, _executor, local.Network.IsSimulated);
     }
 
@@ -73,15 +75,9 @@ internal sealed class InboundLane : IRunnable
 
     private bool IsEnding => Volatile.Read(ref _observers) > 0;
 
-    /// <summary>Delivers the added records. Called by the transport's thread.</summary>
-    /// <returns>The number of records since the last call.</returns>
-    public int Publish()
-    {
-        var messages = Queue.Publish();
-        if (messages > 0)
-            Schedule();
-        return messages;
-    }
+    /// <summary>Runs the lane when the transport's thread has read what is in its sockets. Called by that thread.</summary>
+    /// <returns>False if the caller must schedule the lane now.</returns>
+    public bool TryScheduleLater() => !_isControl && EndpointThread.TryGather(_scheduleForRecords);
 
     /// <summary>
     /// Calls an action when all published messages are delivered. Until then, latches are open: the message that opens one may have been lost with the
@@ -152,6 +148,13 @@ internal sealed class InboundLane : IRunnable
             _ => true,
         };
         if (continues)
+            Schedule();
+    }
+
+    // The lane may have run meanwhile.
+    private void ScheduleForRecords()
+    {
+        if (!Queue.IsEmpty)
             Schedule();
     }
 

@@ -248,10 +248,27 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
     private void Publish()
     {
         var messages = 0;
-        foreach (var lane in _lanes)
-            messages += lane?.Publish() ?? 0;
+        var hasWoken = false;
+        for (var id = 0; id < _lanes.Length; id++)
+        {
+            var added = _lanes[id]?.Queue.Publish() ?? 0;
+            messages += added;
+            if (added > 0)
+                hasWoken |= Wake(id);
+        }
         _hasNew = false;
         _local.Counters.Delivered(messages);
-        EndpointThread.OnDelivered(messages);
+        if (hasWoken)
+            EndpointThread.OnDelivered(messages);
+    }
+
+    /// <returns>False if that waits, so that one wake-up may also serve the next message.</returns>
+    private bool Wake(int id)
+    {
+        var lane = _lanes[id]!;
+        if (Link.Connection.HasBegunMessage(id) && lane.TryScheduleLater())
+            return false;
+        lane.Schedule();
+        return true;
     }
 }

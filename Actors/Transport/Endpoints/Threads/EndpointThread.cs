@@ -57,6 +57,7 @@ internal sealed class EndpointThread : IDisposable
     // Turns queued by the transport's thread itself. Only that thread uses this queue, so it needs no synchronization.
     private readonly Queue<IRunnable> _ownTurns = new();
 
+    private readonly GatheredWakeUps _wakeUps = new();
     private readonly IdleStrategyKind _strategy;
     private readonly bool _prefersBatches;
     private readonly TransportClock _clock;
@@ -146,6 +147,10 @@ internal sealed class EndpointThread : IDisposable
         if (IsCurrent)
             _caller.Thread!._sharing.OnDelivered(messages);
     }
+
+    /// <summary>Puts a wake-up off while the caller's thread has further work (<see cref="GatheredWakeUps"/>).</summary>
+    /// <returns>False if the caller must wake at once, as on other threads than those of a transport.</returns>
+    public static bool TryGather(Action wake) => IsCurrent && _caller.Thread!._wakeUps.TryAdd(wake, _caller.Thread._roundAt);
 
     /// <summary>
     /// Call it before code of the application may run in the turn of an endpoint actor. If that is on the thread of a transport,
@@ -300,6 +305,7 @@ internal sealed class EndpointThread : IDisposable
             worked |= _poller?.Receive() ?? false;
             worked |= _ownTurns.Count > 0;
             var now = _clock.Now.Value;
+            _wakeUps.OnRound(worked, now);
             if (worked)
             {
                 _spin.OnWork(now - lastWork);
@@ -313,6 +319,7 @@ internal sealed class EndpointThread : IDisposable
                 ShareCore(now, isIdle: true);
             Volatile.Write(ref _roundAt, _clock.Now.Value);
         }
+        _wakeUps.OnRound(hasWorked: false, _clock.Now.Value);
         _caller = default;
         while (_ownTurns.TryDequeue(out var turn))
             _turns.Enqueue(turn);
