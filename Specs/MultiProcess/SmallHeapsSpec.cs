@@ -31,6 +31,28 @@ public sealed class SmallHeapsSpec(ITestOutputHelper output)
     [LinuxFact]
     public Task With_768_MiB_no_process_dies_and_each_message_arrives_or_is_reported() => Run(768 << 20);
 
+    [LinuxFact]
+    public Task Endless_shared_lists_are_refused_before_JSON_fills_the_heap() => SendSharedLists("json");
+
+    [LinuxFact]
+    public Task Endless_shared_lists_are_refused_before_fast_messages_fill_the_heap() => SendSharedLists("fast");
+
+    [LinuxFact]
+    public Task Endless_shared_lists_are_refused_before_Hyperion_fills_the_heap() => SendSharedLists("hyperion");
+
+    private static async Task SendSharedLists(string format)
+    {
+        foreach (var heap in (int[])[128 << 20, 136 << 20, 192 << 20, 256 << 20])
+        {
+            using var process = NewProcess(format, heap);
+
+            var result = await Ask(process, "shared-lists", ("format", format));
+
+            Assert.False((bool)result["hasRunOut"]!, $"{heap >> 20} MiB: {result["warning"]}");
+            Assert.Matches("Tree to .* of this process's heap", (string)result["warning"]!);
+        }
+    }
+
     private static NodeProcess NewProcess(string name, long? heap = null)
     {
         var start = NodeProcess.ProgramOf<HeapNodes>(HeapNodes.VerbName);

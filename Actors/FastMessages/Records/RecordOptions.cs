@@ -22,6 +22,7 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
     private readonly Held[] _around = new Held[MaximumDepth];
     private object? _unfit;
     private int _depth;
+    private long _longest;
 
     private RecordOptions(ActorPaths actors, FastFormats? formats)
         : base(Standard.WithResolver(RecordResolver.Instance).WithSecurity(RecordSecurity.Instance)) => (Actors, Formats) = (actors, formats);
@@ -51,6 +52,8 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
     {
         var options = _idle is { } idle && ReferenceEquals(idle.Formats, formats) && ReferenceEquals(idle.Actors, actors) ? idle : new RecordOptions(actors, formats);
         _idle = null;
+        var maximum = actors.Encoder?.MaximumMessage ?? int.MaxValue;
+        options._longest = Math.Min(maximum, SizeLimit.LongestWritten(maximum));
         return options;
     }
 
@@ -104,6 +107,9 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
     /// <param name="value">What the level writes; null if another level finds each cycle through it.</param>
     public bool TryDescend(ref MessagePackWriter writer, object? value)
     {
+        // Otherwise, the writer only reports its bytes when the buffer is full, and that doubles once more.
+        if (Output?.Capacity > _longest)
+            writer.Flush();
         if (Problem is null && FindExcess(value) is { } excess)
             Fail(this, excess);
         if (Problem is not null)
@@ -135,8 +141,8 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
             return "contains 500 or more levels";
 
         // Lists that share their items can grow without an end.
-        if (_depth > 1 && Output?.WrittenCount > Actors.Encoder?.MaximumMessage)
-            return "is larger than actor-udp.maximum-message-size";
+        if (_depth > 1 && Output?.WrittenCount > _longest)
+            return "is larger than actor-udp.maximum-message-size, or than a quarter of this process's heap";
         if (value is null)
             return null;
         foreach (var outer in _around.AsSpan(0, _depth))

@@ -32,8 +32,8 @@ internal sealed class HyperionDepth(ExtendedActorSystem system, int maximumSize)
 
     public void Write(Action<Stream, object, object> writer, Stream stream, object value, object session)
     {
-        if (stream.Position > MessageLimitException.LongestWritten(maximumSize) && AkkaJsonSerializer.Outgoing is not null)
-            throw MessageLimitException.TooLarge(maximumSize);
+        if (AkkaJsonSerializer.Outgoing is not null && SizeLimit.IsReached(stream, maximumSize))
+            throw SizeLimit.TooLarge(maximumSize);
         if (value is nuint and not 0 && AkkaJsonSerializer.Outgoing is not null)
             throw new NotSupportedException("Hyperion would turn a nuint into 0, and so damage a BigInteger above 31 bits.");
         if (_depth == 0 && AkkaJsonSerializer.Outgoing is not null)

@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Collections.Concurrent;
-using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using System.Text;
@@ -24,7 +23,11 @@ internal static class JsonDepth
     // Any thread's stack has room for a failure at this depth (see DeepStack).
     private const int Shallow = 32;
 
+    private const int BufferedCharacters = 256;
     private const string Levels = "levels, the limit for JSON";
+
+    // Like Akka's serializer, it replaces half a surrogate pair, and doesn't throw.
+    private static readonly UTF8Encoding _utf8 = new(encoderShouldEmitUTF8Identifier: false);
 
     /// <summary>Writes a value with the bytes of Akka's serializer.</summary>
     /// <param name="settings">Its settings.</param>
@@ -41,7 +44,9 @@ internal static class JsonDepth
             serializer.ReferenceResolver = numbers;
         if (serializer.ReferenceLoopHandling == ReferenceLoopHandling.Error)
             serializer.EqualityComparer ??= Loops.Instance;
-        var text = new StringBuilder();
+
+        // A StringBuilder would need twice the memory, and would fill the heap with small pieces until other threads fail.
+        var text = new MemoryStream();
         var highest = maximumSize == int.MaxValue ? int.MaxValue : Maximum;
         var maximumDepth = Math.Clamp(serializer.MaxDepth ?? settings.MaxDepth ?? highest, LeastWritten, highest);
         using var writer = new Writer(text, maximumDepth, maximumSize);
@@ -53,7 +58,7 @@ internal static class JsonDepth
             serializer.Serialize(writer, value);
         writer.Failure?.Throw();
         writer.Close();
-        return Encoding.UTF8.GetBytes(text.ToString());
+        return text.ToArray();
     }
 
     /// <summary>Whether Newtonsoft needs a <see cref="DeepStack"/> to read a text. Accepts any bytes.</summary>
@@ -120,8 +125,8 @@ internal static class JsonDepth
         public int GetHashCode(object obj) => 0;
     }
 
-    private sealed class Writer(StringBuilder text, int maximumDepth, int maximumSize)
-        : JsonTextWriter(new StringWriter(text, CultureInfo.InvariantCulture))
+    private sealed class Writer(MemoryStream text, int maximumDepth, int maximumSize)
+        : JsonTextWriter(new StreamWriter(text, _utf8, BufferedCharacters))
     {
         private bool _hasCaught;
 
@@ -161,8 +166,8 @@ internal static class JsonDepth
 
         private MessageLimitException? FindExcess()
         {
-            if (text.Length > MessageLimitException.LongestWritten(maximumSize))
-                return MessageLimitException.TooLarge(maximumSize);
+            if (SizeLimit.IsReached(text, maximumSize))
+                return SizeLimit.TooLarge(maximumSize);
             if (Top >= maximumDepth)
                 return new(maximumDepth, Levels);
             var fits = Top < Shallow || RuntimeHelpers.TryEnsureSufficientExecutionStack();

@@ -396,9 +396,12 @@ internal sealed class JsonOutput : IDisposable
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void Grow(int length)
     {
-        if ((long)_length + length > MessageLimitException.LongestWritten(MaximumSize) && _length > MaximumSize)
-            throw MessageLimitException.TooLarge(MaximumSize);
-        var size = Math.Max(2 * _buffer.Length, _length + length);
+        // A text reserves more than it needs, so the written part must be too long by itself.
+        var longest = SizeLimit.LongestWritten(MaximumSize);
+        if ((long)_length + length > longest && _length > Math.Min(MaximumSize, longest))
+            throw SizeLimit.TooLarge(MaximumSize);
+        var doubled = (int)Math.Min(2L * _buffer.Length, SizeLimit.LargestBuffer(MaximumSize));
+        var size = Math.Max(doubled, _length + length);
         var larger = IsRented(size) ? ArrayPool<byte>.Shared.Rent(size) : new byte[size];
         Written.CopyTo(larger);
         Replace(larger);

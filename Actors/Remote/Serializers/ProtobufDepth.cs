@@ -24,11 +24,11 @@ internal static class ProtobufDepth
     public static MessageLimitException? FindExcess(IMessage message, int maximumSize)
     {
         // Each inner message has a tag and a length.
-        var parts = MessageLimitException.LongestWritten(maximumSize) / 2;
+        var parts = SizeLimit.LongestWritten(maximumSize) / 2;
         if (Fits(message, depth: 0, ref parts))
             return null;
         return parts < 0
-            ? MessageLimitException.TooLarge(maximumSize)
+            ? SizeLimit.TooLarge(maximumSize)
             : new(MaximumDepth, "levels, the limit for Protobuf, or a cycle");
     }
 

@@ -31,6 +31,7 @@ internal sealed class HeapNodes
             .On("reach", command => nodes.ReachAsync(command["targets"].Deserialize<string[]>()!))
             .On("send", command => Task.Run(
                 () => nodes.SendAsync(command["traffic"].Deserialize<HeapTraffic>()!, (long)command["fits"]!)))
+            .On("shared-lists", command => SharedLists.SendAsync((string)command["format"]!))
             .On("tally", _ => nodes.Tally())
             .On("arrived", command => nodes.Arrived(command["from"].Deserialize<string[]>()!))
             .RunAsync();
