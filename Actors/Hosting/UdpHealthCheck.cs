@@ -26,8 +26,8 @@ internal sealed class UdpHealthCheck : IAkkaHealthCheck
             _ => context.Registration.FailureStatus,
         };
         List<string> sentences = [];
-        foreach (var section in Problem.Shown(problems).GroupBy(problem => problem.Section, problem => problem.Text))
-            sentences.AddRange([.. section, $"See docs/troubleshooting.md#{section.Key}."]);
+        foreach (var section in Problem.Shown(problems).GroupBy(problem => problem.Help, problem => problem.Text))
+            sentences.AddRange([.. section, $"See {section.Key}."]);
         if (health == ProblemHealth.Healthy)
         {
             sentences.Add(core.Services.UsesOnlyTcp ? "Messages use TCP (actor-udp.path)." : "Messages use UDP.");

@@ -35,7 +35,9 @@ internal sealed class ConnectionProblems(
             return null;
 
         // A member works, also alone. A wrong address in its application must not take it from a load balancer.
-        return cluster?.Members is [_, ..] ? Missing(mismatch, isBad: true) : Problem.Fatal(NodeProblemKind.NodeMissing, mismatch);
+        var isMember = cluster?.Members is [_, ..];
+        var problem = isMember ? Missing(mismatch, isBad: true) : Problem.Fatal(NodeProblemKind.NodeMissing, mismatch);
+        return problem with { Section = Sections.TlsFails };
     }
 
     private string? ClosedPort() => local.Core.Listener is { IsOpen: false } listener && WantsUdp
@@ -71,7 +73,11 @@ internal sealed class ConnectionProblems(
                 missing.Add(peer);
         }
         foreach (var group in missing.GroupBy(peer => peer.State == RemotePeerState.Ended))
-            yield return Missing(ReasonText.OfMissing(Names(group)!, haveEnded: group.Key), group.Any(peer => DoesHarm(peer.Address)));
+        {
+            var text = ReasonText.OfMissing(Names(group)!, haveEnded: group.Key);
+            var problem = Missing(text, group.Any(peer => DoesHarm(peer.Address)));
+            yield return group.Key ? problem with { Section = Sections.NodeEnded } : problem;
+        }
 
         // They lack ActorUdp, or only other members miss them.
         if (NodeNames.Of(unreachable.Where(DoesHarm)) is { } others)

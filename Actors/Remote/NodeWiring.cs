@@ -162,7 +162,7 @@ internal sealed class NodeWiring
             StartLifecycle();
             Refs.Serializers.CheckNames();
             TestLinks?.Start();
-            _statistics = MessageStatistics.Create(Local, Cluster);
+            _statistics = MessageStatistics.Create(Local, Peers, Cluster);
             Sender.Statistics = _statistics;
             _receiver.Statistics = _statistics;
         }

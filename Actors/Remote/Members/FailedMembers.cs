@@ -84,21 +84,25 @@ internal sealed class FailedMembers(LocalNode local, Cluster cluster, Func<Addre
             NameOf(member), IsSelf: false, $"{MemberStatus.Removed}", IsUnreachable: false, roles, $"{member.AppVersion}",
             removed.Failure.HasEnded ? "Ended" : "Silent", Failover: local.Settings.FastFailover ? "" : "off");
 
-    /// <summary>Says when the actors of the failed members will start again.</summary>
+    /// <summary>Says when the actors of the failed members will start again, and afterwards what has happened.</summary>
     /// <inheritdoc cref="Describe" path="/param"/>
     public IEnumerable<Problem> Problems(Func<MessageReport?> statistics)
     {
         if (Forecast(_failures.FindAll(failure => !failure.IsRemoved)) is { } forecast)
-            yield return Problem.Note(NodeProblemKind.NodeMissing, forecast);
-        foreach (var (failure, failsRequests) in FindRemoved(statistics))
+            yield return Problem.Note(NodeProblemKind.NodeMissing, forecast) with { Section = Sections.ShardsWait };
+        var unhandled = FindRemoved(statistics).ToList();
+        foreach (var (failure, failsRequests) in unhandled)
         {
             var text = $"The cluster has removed {failure.Member.Address}.";
             if (failsRequests)
                 text += " Requests still fail because of it.";
             if (IsAwaited(failure) && !HasFailedOver(failure) && UsesShardsOrSingletons())
                 text += $" Its shards and singletons {Restart(failure.Since + _margin - Now, failure.HasEnded)}";
-            yield return Problem.BadOrNote(failsRequests, NodeProblemKind.NodeMissing, text);
+            var problem = Problem.BadOrNote(failsRequests, NodeProblemKind.NodeMissing, text);
+            yield return problem with { Section = Sections.ShardsWait };
         }
+        foreach (var failure in _failures.Where(IsRecentLoss).Except(unhandled.Select(removed => removed.Failure)))
+            yield return OfHandled(failure);
     }
 
     private static bool FailsRequests(Member member, MessageReport? report)
@@ -112,6 +116,28 @@ internal sealed class FailedMembers(LocalNode local, Cluster cluster, Func<Addre
         var others = _failures.RemoveAll(failure => failure.Member.Equals(member));
         _failures = next is null ? others : others.Add(next);
     }
+
+    // The cluster works again, so the node stays healthy. But somebody should find the cause.
+    private Problem OfHandled(Failure failure)
+    {
+        var address = failure.Member.Address;
+        var ago = $"{(Now - failure.Since) / MonotonicNanos.PerSecond} s ago";
+        if (!HasEnded(failure))
+            return Problem.Note(NodeProblemKind.MemberLost, $"The cluster downed {address}, and removed it {ago}.");
+        var text = $"The process of {address} has crashed, or has ended without leaving. The cluster removed it {ago}.";
+        return Problem.Note(NodeProblemKind.MemberLost, text) with { Section = Sections.NodeEnded };
+    }
+
+    private bool IsRecentLoss(Failure failure)
+    {
+        if (!failure.IsRemoved || failure.Member.UniqueAddress.Equals(cluster.SelfUniqueAddress))
+            return false;
+        var hadMargin = UsesShardsOrSingletons() && !HasFailedOver(failure);
+        return Now < failure.Since + (hadMargin ? _margin : 0) + Kept;
+    }
+
+    // Another process may already answer at the address. Fast failover has its own proof.
+    private bool HasEnded(Failure failure) => failure.HasEnded || HasFailedOver(failure);
 
     private bool IsAwaited(Failure failure) => !failure.IsRemoved || Now < failure.Since + _margin;
 

@@ -23,13 +23,14 @@ internal sealed class ShardRouting(LocalNode local) : IShards
             return props;
         var type = HandOffInternals.SubjectOf(props);
         var region = new ObservedRegion(type);
+        var count = statistics?.ObserveRegion(type);
         return ExtractorInternals.Observe(props, (message, shard, entity) =>
         {
             if (!RunsOnThisThread(region))
                 return;
             region.OnChosen(shard, entity);
             if (message is not null && shard is not null)
-                statistics?.OnShardChosen(message, type, shard, entity);
+                count?.Invoke(message, shard, entity);
         });
     }
 

@@ -31,7 +31,10 @@ internal sealed class AkkaReports(LocalNode local, Labels labels) : MinimalActor
         foreach (var ((actors, exception), count) in _failures.Read().Where(one => one.Count >= LeastFailures))
             yield return Problem.Warning(NodeProblemKind.ActorsFail, $"Actors of {actors}: {count} failures with {exception.Name}.");
         foreach (var ((recipient, type), count) in _dropped.Read())
-            yield return Problem.Note(NodeProblemKind.MessagesDiscarded, $"Messages of type {ShortText.Of(type)}: {count} dropped by {recipient}.");
+        {
+            var text = $"Messages of type {ShortText.Of(type)}: {count} dropped by {recipient}.";
+            yield return Problem.Note(NodeProblemKind.MessagesDiscarded, text) with { Section = Sections.AkkaDrops };
+        }
     }
 
     protected override void TellInternal(object message, IActorRef sender)

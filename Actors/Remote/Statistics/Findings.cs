@@ -9,14 +9,11 @@ internal static class Findings
     private const int LeastAnswers = AnswerTimes.Enough, SlowFactor = 4;
     private const double LeastDelay = 0.002;
 
-    // A series of failures isn't chance if it is less likely than this.
-    private const double Unlikely = 0.001;
-
     // In seconds. Shorter delays come and go.
     private const double LeastBacklog = 1;
 
-    // In a quiet cluster, some entity always has most of the bytes.
-    private const double HotShare = 2 / 3.0, LeastByteRate = 10_000;
+    // In a quiet cluster, some entity always has most of the bytes. So has the recipient of a single large message.
+    private const double HotShare = 2 / 3.0, LeastByteRate = 10_000, LeastMessageRate = 1;
 
     /// <summary>The most important findings first.</summary>
     public static Problem[] In(MessageReport report)
@@ -24,10 +21,13 @@ internal static class Findings
         var recipients = report.Requests.GroupBy(row => row.Recipient)
             .OrderByDescending(rows => rows.Sum(row => row.Stuck + row.Recent.TimedOut))
             .ThenBy(rows => rows.Key, StringComparer.Ordinal).ToArray();
+        var failing = report.Failing.OrderBy(one => one.Recipient, StringComparer.Ordinal)
+            .ThenBy(one => one.Type, StringComparer.Ordinal);
+        var hot = report.HotEntities.OrderBy(entity => entity.Name, StringComparer.Ordinal);
         Problem?[] all =
         [
-            .. recipients.Select(Unanswered), .. recipients.Select(Failing), .. recipients.Select(Backlog), .. recipients.Select(SlowNode),
-            HotEntity(report),
+            .. recipients.Select(Unanswered), .. failing.Select(Failing), .. recipients.Select(Backlog),
+            .. recipients.Select(SlowNode), .. hot.Select(Hot), Heavy(report),
         ];
         return [.. all.OfType<Problem>()];
     }
@@ -55,33 +55,13 @@ internal static class Findings
 
     private static bool AreMostCancelled(Outcomes ended) => ended.Cancelled >= LeastAnswers && 2 * ended.Cancelled > ended.All;
 
-    // Some types of requests are often refused, or always. That is the application's way to answer them.
-    private static Problem? Failing(IGrouping<string, RequestFigures> rows) => (
-        from alike in rows.GroupBy(row => row.Type).OrderBy(alike => alike.Key, StringComparer.Ordinal)
-        where HaveBegunToFail(Sum(alike, row => row.Total), Sum(alike, row => row.Recent), Sum(alike, row => row.Now))
-        let text = $"Requests of type {alike.Key} to {rows.Key} used to succeed, and now all fail."
-        select Problem.Note(NodeProblemKind.RequestsFail, text) with { Recipient = rows.Key })
-        .FirstOrDefault();
-
-    private static bool HaveBegunToFail(Outcomes total, Outcomes recent, Outcomes now)
+    // Only the application knows whether a refusal does harm, so this is never red.
+    private static Problem Failing(FailingRequests requests)
     {
-        if (total.Answered == 0 || now.Answered > 0)
-            return false;
-        var isLongSeries = recent.Answered == 0;
-        var inRow = isLongSeries ? recent.Failed : now.Failed;
-        if (inRow < LeastAnswers)
-            return false;
-        var failedBefore = total.Failed - inRow + 1.0;
-        var usualShare = failedBefore / (failedBefore + total.Answered);
-
-        // After a long time, the series itself would make failures look usual.
-        if (isLongSeries)
-            usualShare = Math.Min(usualShare, 0.5);
-        return Math.Pow(usualShare, inRow) < Unlikely;
+        var text = $"Requests of type {requests.Type} to {requests.Recipient} fail much more often than before: "
+            + $"{100 * requests.Share:0} % instead of {100 * requests.UsualShare:0} %.";
+        return Problem.Note(NodeProblemKind.RequestsFail, text) with { Recipient = requests.Recipient };
     }
-
-    private static Outcomes Sum(IEnumerable<RequestFigures> rows, Func<RequestFigures, Outcomes> ended) =>
-        new(rows.Sum(row => ended(row).Answered), rows.Sum(row => ended(row).Failed), 0, 0);
 
     // Even the fast answers are slower than the usual ones were, and those had risen, too. Work that always takes long looks different.
     private static Problem? Backlog(IGrouping<string, RequestFigures> rows) => (
@@ -111,16 +91,24 @@ internal static class Findings
         select Problem.Note(NodeProblemKind.NodeSlow, $"{node} answers requests to {rows.Key} {factor:0} times more slowly than other nodes."))
         .FirstOrDefault();
 
-    private static Problem? HotEntity(MessageReport report) => (
+    private static Problem Hot(HotEntity entity) =>
+        OfEntity(entity.Name, $"gets {100 * entity.Share:0} % of the messages that this node passes to {entity.Type}.");
+
+    private static Problem OfEntity(string name, string rest) =>
+        Problem.Note(NodeProblemKind.EntityHot, $"One entity {rest}") with { PrivateText = $"The entity {name} {rest}" };
+
+    // An entity with few but large messages.
+    private static Problem? Heavy(MessageReport report) => (
         from direction in new[] { (Verb: "sends", Rows: report.Entities), (Verb: "receives", Rows: report.ReceivedEntities) }
         from row in direction.Rows
-        where row.Name != MessageReport.Others && row.ByteRate >= LeastByteRate
+        where row is { Name: not MessageReport.Others, ByteRate: >= LeastByteRate, MessageRate: >= LeastMessageRate }
+        where !Array.Exists(report.HotEntities, hot => hot.Name == row.Name)
         let share = row.ByteRate / direction.Rows.Sum(other => other.ByteRate)
 
         // An application may have only one entity.
         where share >= HotShare && direction.Rows.Count(other => other.Messages > 0) > 1
         orderby row.ByteRate descending
         let rest = $"has {Math.Floor(100 * share)} % of the bytes that this node {direction.Verb} for entities."
-        select Problem.Note(NodeProblemKind.EntityHot, $"One entity {rest}") with { PrivateText = $"The entity {row.Name} {rest}" })
+        select OfEntity(row.Name, rest))
         .FirstOrDefault();
 }

@@ -20,10 +20,8 @@ internal sealed class Labels(ShardInternals sharding)
     public static object TargetOf(object message, IActorRef recipient) =>
         message is ActorSelectionMessage selection ? new Selection(recipient.Path, selection.Elements) : recipient;
 
-    public static string Of(Type type) => ShortText.Of(
-        type.IsConstructedGenericType ? $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GenericTypeArguments.Select(Of))}>"
-        : type.DeclaringType is { } outer && ActorInternals.IsOfApplication(type) ? $"{outer.Name}.{type.Name}"
-        : type.Name);
+    public static string Of(Type type) => ShortText.Of(type, static plain =>
+        plain.DeclaringType is { } outer && ActorInternals.IsOfApplication(plain) ? $"{outer.Name}.{plain.Name}" : plain.Name);
 
     public static string Of(Address? node) => node is null ? MessageReport.ThisNode : ShortText.Of($"{node.Host}:{node.Port}");
 
@@ -47,8 +45,8 @@ internal sealed class Labels(ShardInternals sharding)
                 OfRecipient($"/{deployer}"),
             [_, _, _, var region, ..] when sharding.IsBelowGuardian(path) => Uri.UnescapeDataString(region),
             [_, var guardian, ['$', ..], ..] when target is ActorRefWithCell or string => $"/{guardian}/(unnamed)",
-            [_, var guardian, var top, _, ..] => $"/{guardian}/{top}/*",
-            _ => path,
+            [_, var guardian, var top, _, ..] => $"/{guardian}/{Uri.UnescapeDataString(top)}/*",
+            _ => Uri.UnescapeDataString(path),
         });
     }
 

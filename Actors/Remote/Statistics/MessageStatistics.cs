@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using ActorUdp.Diagnostics;
+using ActorUdp.Timing;
 
 namespace ActorUdp.Remote.Statistics;
 
@@ -8,13 +10,18 @@ internal sealed class MessageStatistics : IStatistics
     private readonly TrafficCounts _traffic;
     private readonly AkkaReports _reports;
     private readonly IMembers? _members;
+    private readonly TransportClock _clock;
 
-    private MessageStatistics(LocalNode local, IMembers? members)
+    // By type. Its region and its proxy share the samples.
+    private readonly ConcurrentDictionary<string, EntitySamples> _entities = [];
+
+    private MessageStatistics(LocalNode local, RemotePeers peers, IMembers? members)
     {
         var labels = new Labels(new(local.System.Settings.Config));
         _members = members;
+        _clock = local.Clock;
         Requests = new(local.Clock, labels, StatisticsInternals.CallersOf(local.System)!) { Members = members };
-        _traffic = new(local.Clock, labels);
+        _traffic = new(local.Clock, labels, isPlain: node => peers.Find(node) is { Snapshot.IsPlain: true });
         _reports = new(local, labels);
         _reports.Subscribe();
         local.Checks.Works(AskInternals.Feature(), "Slow requests may count as unanswered before their timeout.");
@@ -23,9 +30,9 @@ internal sealed class MessageStatistics : IStatistics
     public RequestCounts Requests { get; }
 
     /// <returns>Null if they are off, or can't work.</returns>
-    public static MessageStatistics? Create(LocalNode local, IMembers? members) => local.Settings.Statistics
+    public static MessageStatistics? Create(LocalNode local, RemotePeers peers, IMembers? members) => local.Settings.Statistics
         && local.Checks.Works(StatisticsInternals.Feature(local.System), "Requests and messages aren't counted.")
-            ? new(local, members)
+            ? new(local, peers, members)
             : null;
 
     public void OnHeld(IActorRef? sender, UdpActorRef recipient)
@@ -52,9 +59,29 @@ internal sealed class MessageStatistics : IStatistics
     public void OnReceived(object message, IActorRef sender, IActorRef recipient, int size) =>
         _traffic.OnReceived(message, sender, recipient, size);
 
-    public void OnShardChosen(object message, string type, string shard, string entity)
+    public Action<object, string, string> ObserveRegion(string type)
     {
-        _traffic.OnShardChosen(message, type, shard, entity);
+        var entities = _entities.GetOrAdd(type, _ => new(_clock, type));
+        return (message, shard, entity) =>
+        {
+            entities.OnMessage(shard, entity);
+            _traffic.OnShardChosen(message, type, shard, entity);
+            NoteWaiting(shard);
+        };
+    }
+
+    public MessageReport Read(Audience audience)
+    {
+        var report = Requests.AddTo(_traffic.Read(audience), audience);
+        if (audience != Audience.Page)
+            return report;
+        return report with { HotEntities = [.. _entities.Values.Select(samples => samples.FindHot()).OfType<HotEntity>()] };
+    }
+
+    public IEnumerable<Problem> Problems() => [.. _reports.Problems(), .. Findings.In(Read(Audience.Page))];
+
+    private void NoteWaiting(string shard)
+    {
         if (_members?.Awaited is not { } failed || InternalCurrentActorCellKeeper.Current is not { } region)
             return;
 
@@ -62,10 +89,6 @@ internal sealed class MessageStatistics : IStatistics
         if (RequestOf(region.Sender) is { } request && HandOffInternals.LacksHome(region, shard))
             RequestCounts.OnWaiting(request, failed);
     }
-
-    public MessageReport Read(Audience audience) => Requests.AddTo(_traffic.Read(audience), audience);
-
-    public IEnumerable<Problem> Problems() => [.. _reports.Problems(), .. Findings.In(Read(Audience.Page))];
 
     private static IRequest? RequestOf(IActorRef? sender) =>
         sender is MinimalActorRef ? TracedSender.Remove(sender) as IRequest : null;

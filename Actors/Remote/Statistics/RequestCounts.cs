@@ -33,6 +33,7 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
     private readonly Sampler _refusals = new(perSecond: 5_000, groups: byte.MaxValue + 1);
     private readonly TopTable<RequestKey> _table = new(MaximumRows, FirstBucket + Buckets, RequestKey.Others);
     private readonly RequestSeries _series = new(FirstBucket + Buckets);
+    private readonly FailureTrends _trends = new();
 
     /// <summary>Null: no request is known to wait for a failed member.</summary>
     public IMembers? Members { private get; init; }
@@ -130,6 +131,7 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
         {
             SampledOneIn = Math.Max(report.SampledOneIn, Math.Max(_sampler.OneIn, _refusals.OneIn)),
             Requests = [.. rows.Select(row => FiguresOf(row.Key, row.Value))],
+            Failing = audience == Audience.Page ? _trends.Read(now) : [],
         };
 
         CountedRow RowOf(RequestKey key) =>
@@ -242,11 +244,17 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
         Add(_table.Add(key, isMinor ? 0 : score, now), outcome, weight, time);
         if ((isMinor ? _series.Find(key, now) : _series.RowOf(key, isUnanswered, now)) is { } series)
             Add(series.Totals, outcome, weight, time);
+        if (!isUnanswered)
+            _trends.Of(key, request.State.IsLocal, now)?.Add(outcome == Failed, TrialsOf(weight, request.State.Group), now);
         if (outcome == Answered)
             _sampler.OnSample(weight, now, request.State.Group);
         else if (outcome == Failed)
             _refusals.OnSample(weight, now, request.State.Group);
     }
+
+    // Answers and refusals have their own samples. Their ratio is only known as well as the rarer sample shows it.
+    private double TrialsOf(int weight, int group) =>
+        Math.Min(1, (double)weight / Math.Max(_sampler.OneInOf(group), _refusals.OneInOf(group)));
 
     private static void Add(long[] totals, int outcome, int weight, long time)
     {

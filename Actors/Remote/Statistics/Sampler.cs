@@ -26,6 +26,9 @@ internal sealed class Sampler(int perSecond, int groups = 1)
     /// <summary>How rare the samples of the most frequent group are.</summary>
     public int OneIn => _oneIn.Max();
 
+    /// <summary>How rare the samples of a group are.</summary>
+    public int OneInOf(int group) => _oneIn[group];
+
     /// <summary>For how many events this one counts; 0: it isn't examined.</summary>
     /// <param name="group">Its group.</param>
     /// <param name="doublings">How often its chance is doubled.</param>

@@ -10,14 +10,17 @@ namespace ActorUdp.Remote.Statistics;
 /// Counts the messages to other nodes and their bytes, and for entities also those from other nodes. Small messages are sampled.
 /// Thread-safe.
 /// </summary>
-internal sealed class TrafficCounts(TransportClock clock, Labels labels)
+/// <param name="clock">The clock.</param>
+/// <param name="labels">The names of the rows.</param>
+/// <param name="isPlain">Whether Akka's own remoting carries the messages to a node.</param>
+internal sealed class TrafficCounts(TransportClock clock, Labels labels, Func<Address, bool> isPlain)
 {
     public const int MaximumRows = 50;
 
     /// <summary>How many names ever get a row in one table of the metrics.</summary>
     public const int MaximumLabels = 500;
 
-    private const int Messages = 0, Bytes = 1, Slow = 2, Columns = 3;
+    private const int Messages = 0, Bytes = 1, Slow = 2, Unsized = 3, Columns = 4;
 
     // In the contest for a row, a message counts like so many bytes.
     private const int MessageScore = 256;
@@ -97,6 +100,7 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
             // Newtonsoft also writes the first messages of every type, until their code is compiled.
             IsSlow = totals[Slow] > 2 * JsonFormats.DefaultPatience
                 && 2 * recent[Slow] > recent[Messages] && 2 * current[Slow] >= current[Messages],
+            LacksSizes = current[Unsized] > 0,
         };
     }
 
@@ -125,15 +129,18 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels)
         AkkaJsonSerializer.LastFallback = null;
         var (type, recipient) = (Labels.Of(content), labels.OfRecipient(Labels.TargetOf(message.Message, message.Recipient)));
         var sharded = labels.OfEntity(message, recipient);
+        var unsized = size == 0 && isPlain(message.Recipient.Path.Address) ? weight : 0;
 
         using var locked = _lock.EnterScope();
         _sent.OnSample(weight, now);
         foreach (var tables in (ReadOnlySpan<Tables>)[_ofPage, _ofMetrics])
         {
-            AddTo(tables.Types, type, size, weight, now)[Slow] += isSlow ? weight : 0;
-            AddTo(tables.Recipients, recipient, size, weight, now);
+            var ofType = AddTo(tables.Types, type, size, weight, now);
+            ofType[Slow] += isSlow ? weight : 0;
+            ofType[Unsized] += unsized;
+            AddTo(tables.Recipients, recipient, size, weight, now)[Unsized] += unsized;
             if (sharded is { Shard: var shard })
-                AddTo(tables.Shards, shard, size, weight, now);
+                AddTo(tables.Shards, shard, size, weight, now)[Unsized] += unsized;
         }
         if (sharded is { Entity: var entity })
             AddTo(_entities, entity, size, weight, now);

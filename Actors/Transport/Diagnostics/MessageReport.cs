@@ -24,6 +24,12 @@ internal sealed record MessageReport
 
     public RequestFigures[] Requests { get; init; } = [];
 
+    /// <summary>Not for metrics.</summary>
+    public FailingRequests[] Failing { get; init; } = [];
+
+    /// <summary>Not for metrics.</summary>
+    public HotEntity[] HotEntities { get; init; } = [];
+
     public TrafficFigures[] Types { get; init; } = [];
 
     public TrafficFigures[] Recipients { get; init; } = [];
@@ -82,6 +88,15 @@ internal sealed record TrafficFigures(string Name, long Messages, long Bytes, do
 {
     /// <summary>Whether most of them have fallen back to Newtonsoft.Json.</summary>
     public bool IsSlow { get; init; }
+
+    /// <summary>Whether the bytes lack some of the last messages, because Akka's own remoting has serialized those.</summary>
+    public bool LacksSizes { get; init; }
 }
+
+/// <summary>Requests that fail much more often than before. The shares of failures are from 0 to 1.</summary>
+internal sealed record FailingRequests(string Type, string Recipient, double Share, double UsualShare);
+
+/// <summary>An entity with most of the messages that this node passes to its type. The share is from 0 to 1.</summary>
+internal sealed record HotEntity(string Type, string Name, double Share);
 
 internal sealed record LargestMessage(string Type, string Recipient, int Bytes);

@@ -4,12 +4,14 @@ namespace ActorUdp.Diagnostics;
 internal enum NodeProblemKind
 {
     ShutDown,
+    NotRunning,
     NotJoined,
     PortClosed,
     Keys,
     FeatureOff,
     NodeBusy,
     NodeMissing,
+    MemberLost,
     UsesTcp,
     BatchesLost,
     UdpLimited,
@@ -32,6 +34,15 @@ internal enum ProblemHealth
     Unhealthy,
 }
 
+/// <summary>The sections of docs/troubleshooting.md for problems that differ from the others of their kind.</summary>
+internal static class Sections
+{
+    public const string NodeEnded = "a-node-has-ended";
+    public const string ShardsWait = "shards-wait-for-a-failed-member";
+    public const string TlsFails = "a-tls-handshake-fails";
+    public const string AkkaDrops = "akka-drops-messages";
+}
+
 /// <summary>An entry of the list from which the dashboard, the health check and the metric learn what is wrong.</summary>
 /// <param name="Kind">What it is about.</param>
 /// <param name="Text">Whole sentences, without the content of any message.</param>
@@ -49,23 +60,10 @@ internal sealed record Problem(NodeProblemKind Kind, string Text, bool IsBad, Pr
 
     public string Level => IsBad ? "bad" : "warning";
 
-    /// <summary>The anchor in docs/troubleshooting.md.</summary>
-    public string Section => Kind switch
-    {
-        NodeProblemKind.ShutDown => "a-node-shuts-itself-down",
-        NodeProblemKind.NotJoined => "a-node-doesnt-join",
-        NodeProblemKind.PortClosed or NodeProblemKind.UsesTcp => "messages-use-tcp",
-        NodeProblemKind.Keys => "keys-expire-or-are-invalid",
-        NodeProblemKind.FeatureOff => "a-feature-is-off",
-        NodeProblemKind.NodeBusy => "a-node-stalls",
-        NodeProblemKind.NodeMissing => "a-node-isnt-reachable",
-        NodeProblemKind.BatchesLost => "the-network-drops-batches",
-        NodeProblemKind.UdpLimited => "the-link-is-full",
-        NodeProblemKind.MessagesDiscarded => "messages-are-lost",
-        NodeProblemKind.ActorsFail or NodeProblemKind.RequestsFail => "actors-keep-failing",
-        NodeProblemKind.RequestsUnanswered => "an-ask-gets-no-answer",
-        _ => "requests-are-slow",
-    };
+    /// <summary>The anchor in docs/troubleshooting.md. Set it if the section of its kind is about something else.</summary>
+    public string Section { get => field ?? SectionOf(Kind); init; }
+
+    public string Help => $"docs/troubleshooting.md#{Section}";
 
     public static Problem Note(NodeProblemKind kind, string text) => new(kind, text, IsBad: false, ProblemHealth.Healthy);
 
@@ -84,10 +82,38 @@ internal sealed record Problem(NodeProblemKind Kind, string Text, bool IsBad, Pr
         return [.. WorstFirst(few)];
     }
 
-    private static Problem[] Shorten(Problem[] alike) => alike.Length <= ShownOfKind + 1
-        ? alike
-        : [.. alike[..ShownOfKind], alike[ShownOfKind] with { Text = $"{alike.Length - ShownOfKind} more such problems." }];
-
-    private static IEnumerable<Problem> WorstFirst(IEnumerable<Problem> problems) =>
+    public static IEnumerable<Problem> WorstFirst(IEnumerable<Problem> problems) =>
         problems.OrderByDescending(problem => (problem.IsBad, problem.Health)).ThenBy(problem => problem.Kind);
+
+    private static Problem[] Shorten(Problem[] alike)
+    {
+        if (alike.Length <= ShownOfKind + 1)
+            return alike;
+        var rest = alike[ShownOfKind] with { Text = $"{alike.Length - ShownOfKind} more such problems.", PrivateText = null };
+        return [.. alike[..ShownOfKind], rest];
+    }
+
+    private static string SectionOf(NodeProblemKind kind) => kind switch
+    {
+        NodeProblemKind.ShutDown => "a-node-shuts-itself-down",
+        NodeProblemKind.NotRunning => "actorudp-doesnt-run",
+        NodeProblemKind.NotJoined => "a-node-doesnt-join",
+        NodeProblemKind.PortClosed => "the-udp-port-isnt-open",
+        NodeProblemKind.Keys => "keys-expire-or-are-invalid",
+        NodeProblemKind.FeatureOff => "a-feature-is-off",
+        NodeProblemKind.NodeBusy => "a-node-stalls",
+        NodeProblemKind.NodeMissing => "a-node-isnt-reachable",
+        NodeProblemKind.MemberLost => "a-member-was-removed",
+        NodeProblemKind.UsesTcp => "messages-use-tcp",
+        NodeProblemKind.BatchesLost => "the-network-drops-batches",
+        NodeProblemKind.UdpLimited => "the-link-is-full",
+        NodeProblemKind.MessagesDiscarded => "messages-are-lost",
+        NodeProblemKind.ActorsFail => "actors-keep-failing",
+        NodeProblemKind.RequestsUnanswered => "an-ask-gets-no-answer",
+        NodeProblemKind.RequestsFail => "requests-fail",
+        NodeProblemKind.BacklogGrows => "answers-take-longer-and-longer",
+        NodeProblemKind.NodeSlow => "one-node-is-slower-than-the-others",
+        NodeProblemKind.EntityHot => "an-entity-is-hot",
+        _ => throw new ArgumentOutOfRangeException(nameof(kind)),
+    };
 }

@@ -8,13 +8,36 @@ internal static class ShortText
 {
     private const int MaximumLength = 100;
 
-    public static string Of(string name) => name.Length <= MaximumLength && !name.AsSpan().ContainsAnyExceptInRange(' ', '~')
-        ? name
-        : string.Concat(name.EnumerateRunes().Take(MaximumLength).Select(letter => IsInvisible(letter) ? "?" : $"{letter}"));
+    // Persian words and many emoji need them.
+    private const char NonJoiner = '\u200C', Joiner = '\u200D';
 
-    public static string Of(Type type) => Of(
-        type.IsConstructedGenericType ? $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GenericTypeArguments.Select(Of))}>" : type.Name);
+    /// <summary>A name that is too long ends with an ellipsis.</summary>
+    public static string Of(string name)
+    {
+        if (name.Length <= MaximumLength && !name.AsSpan().ContainsAnyExceptInRange(' ', '~'))
+            return name;
+        string[] letters = [.. name.EnumerateRunes().Take(MaximumLength + 1).Select(Visible)];
+        return letters.Length <= MaximumLength ? string.Concat(letters) : $"{string.Concat(letters[..(MaximumLength - 1)])}…";
+    }
 
-    private static bool IsInvisible(Rune letter) => Rune.GetUnicodeCategory(letter)
+    public static string Of(Type type) => Of(type, static plain => plain.Name);
+
+    /// <param name="type">The type.</param>
+    /// <param name="nameOf">Names a type that is neither generic nor an array.</param>
+    public static string Of(Type type, Func<Type, string> nameOf)
+    {
+        if (type.IsArray)
+            return Of($"{Of(type.GetElementType()!, nameOf)}[{new string(',', type.GetArrayRank() - 1)}]");
+        if (!type.IsConstructedGenericType)
+            return Of(nameOf(type));
+        return Of($"{type.Name.Split('`')[0]}<{string.Join(", ", ArgumentsOf(type, nameOf))}>");
+    }
+
+    private static IEnumerable<string> ArgumentsOf(Type type, Func<Type, string> nameOf) =>
+        type.GenericTypeArguments.Select(argument => Of(argument, nameOf));
+
+    private static string Visible(Rune letter) => IsInvisible(letter) ? "?" : $"{letter}";
+
+    private static bool IsInvisible(Rune letter) => letter.Value is not (NonJoiner or Joiner) && Rune.GetUnicodeCategory(letter)
         is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
 }

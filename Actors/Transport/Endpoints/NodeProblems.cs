@@ -8,6 +8,36 @@ internal static class NodeProblems
 {
     public static Problem ShutDown { get; } = Problem.Fatal(NodeProblemKind.ShutDown, "The actor system has shut down. Restart this process.");
 
+    /// <summary>The same for any actor system. It doesn't start the transport.</summary>
+    public static Problem[] Of(ActorSystem system)
+    {
+        if (system.WhenTerminated.IsCompleted)
+            return [ShutDown];
+        if (TransportOf(system) is not { } transport)
+            return [NotRunning(system)];
+        if (transport.Bound.Exception?.InnerException is { } failure)
+            return [Problem.Fatal(NodeProblemKind.PortClosed, $"ActorUdp doesn't run on this node. {failure.Message}")];
+        return transport.Core.Problems();
+    }
+
+    /// <summary>Returns null before the program uses ActorUdp, and if it could not start.</summary>
+    public static UdpTransport? TransportOf(ActorSystem system)
+    {
+        try
+        {
+            return system.TryGetExtension(out UdpTransport? transport) ? transport : null;
+        }
+        catch (Exception)
+        {
+            // Akka stores the exception of an extension that fails to start, and throws it again. The program has already got it.
+            return null;
+        }
+    }
+
+    /// <summary>Whether the actor system has remoting, but not that of ActorUdp.</summary>
+    public static bool HasOtherRemoting(ActorSystem system) =>
+        system is ExtendedActorSystem { Provider: not IUdpProvider and { DefaultAddress.HasGlobalScope: true } };
+
     public static Problem[] Of(NodeServices services, OutboundLinks links)
     {
         if (services.System.WhenTerminated.IsCompleted)
@@ -15,6 +45,14 @@ internal static class NodeProblems
         var ofRemoting = services.Remoting?.Problems() ?? [];
         Problem[] ofLinks = [.. OfChannels(links), .. OfBatches(links)];
         return [.. OfKeys(services.Tls), .. ofRemoting, .. ofLinks, .. services.Reports.Discarded.Problems()];
+    }
+
+    private static Problem NotRunning(ActorSystem system)
+    {
+        var cause = HasOtherRemoting(system)
+            ? "Its messages use Akka's own remoting, because akka.actor.provider isn't that of ActorUdp."
+            : "The program hasn't started it, or its start has failed.";
+        return Problem.Bad(NodeProblemKind.NotRunning, $"ActorUdp doesn't run on this node. {cause}");
     }
 
     // Messages still use UDP, so the node stays healthy.

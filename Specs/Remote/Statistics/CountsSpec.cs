@@ -202,6 +202,8 @@ public sealed class CountsSpec
     [Theory]
     [InlineData("/system/sharding/orders/7/ada", "orders")]
     [InlineData("/system/sharding/a%0Ab%E2%80%AE", "a?b?")]
+    [InlineData("/user/Zo%C3%AB%2520/child", "/user/Zoë%20/*")]
+    [InlineData("/remote/akka.tcp/shop@a:1/user/50%2525/c1", "/user/50%25/*")]
     [InlineData("/temp/abc", "(callers of Ask)")]
     [InlineData("/user/carts/ada/payment", "/user/carts/*")]
     [InlineData("/remote/akka.tcp/shop@a:1/user/pool/c1", "/user/pool/*")]
@@ -209,6 +211,39 @@ public sealed class CountsSpec
     public void A_recipient_is_one_line_without_an_entity(string path, string label) =>
         Assert.Equal(label, _labels.OfRecipient(
             new EmptyLocalActorRef(null, new RootActorPath(Address.AllSystems) / path.Split('/')[1..], null)));
+
+    [Fact]
+    public void An_array_of_a_generic_type_has_its_name_in_code() =>
+        Assert.Equal("List<String[,]>[]", Labels.Of(typeof(List<string[,]>[])));
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public void Sampled_answers_beside_exact_refusals_only_look_like_failing_requests_if_they_are()
+    {
+        // After each burst, the samples of answers stay rare for some seconds.
+        for (var burst = 0; burst < 8; burst++)
+        {
+            Run(seconds: 2, perSecond: 30_000, failingInHundred: 3);
+            Assert.Equal(0, Run(seconds: 8, perSecond: 100, failingInHundred: 3));
+        }
+
+        Assert.NotEqual(0, Run(seconds: 8, perSecond: 30_000, failingInHundred: 90));
+        Assert.InRange(Assert.Single(_counts.AddTo(new()).Failing).Share, 0.7, 1);
+
+        int Run(int seconds, int perSecond, int failingInHundred)
+        {
+            var (problems, refusal) = (0, new Status.Failure(new IOException()));
+            for (var second = 0; second < seconds; second++)
+            {
+                for (var number = 0; number < perSecond; number++)
+                    Ask().Caller.Tell(number % 100 < failingInHundred ? refusal : "answer");
+                _callers.Clear();
+                _time.Advance(TimeSpan.FromSeconds(1));
+                problems += _counts.AddTo(new()).Failing.Length;
+            }
+            return problems;
+        }
+    }
 
     private RequestFigures Read() => _counts.AddTo(new()).Requests[0];
 

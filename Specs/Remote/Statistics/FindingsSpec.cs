@@ -59,18 +59,32 @@ public sealed class FindingsSpec
         Assert.Equal(Findings.In(new() { Requests = rows }), Findings.In(new() { Requests = [.. Enumerable.Reverse(rows)] }));
     }
 
-    [Theory]
-    [InlineData(1_000, 20, 100, 20, true)]
-    [InlineData(1_000, 1_000_000, 0, 20, true)]
-    [InlineData(0, 1_000, 0, 20, false)]
-    [InlineData(1_000, 1_000, 10, 6, false)]
-    [InlineData(1_000, 4, 100, 4, false)]
-    public void Requests_that_all_fail_are_a_problem_if_they_used_to_succeed(long answered, long failed, long recent, long failedNow, bool isFound)
-    {
-        var row = Row("a:1", 0) with { Total = new(answered, failed, 0, 0), Recent = new(recent, failedNow, 0, 0), Now = new(0, failedNow, 0, 0) };
+    [Fact]
+    public void Each_failing_type_is_named() => Assert.Equal(
+        [
+            "warning: Requests of type Order to orders fail much more often than before: 90 % instead of 0 %.",
+            "warning: Requests of type Pay to orders fail much more often than before: 100 % instead of 12 %.",
+        ],
+        Lines(new() { Failing = [new("Pay", "orders", 1, 0.12), new("Order", "orders", 0.9, 0)] }));
 
-        Assert.Equal(isFound ? ["warning: Requests of type Order to orders used to succeed, and now all fail."] : [], Lines(new() { Requests = [row] }));
+    [Fact]
+    public void An_entity_with_most_messages_and_most_bytes_is_named_once_and_only_for_the_page()
+    {
+        var problem = Assert.Single(Findings.In(new()
+        {
+            HotEntities = [new("orders", "orders/1/ada", 0.99)],
+            Entities = [Entity("orders/1/ada", 900_000), Entity(MessageReport.Others, 100_000)],
+        }));
+
+        Assert.Equal("The entity orders/1/ada gets 99 % of the messages that this node passes to orders.", problem.PrivateText);
+        Assert.DoesNotContain("ada", problem.Text, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_single_large_message_makes_no_entity_hot() => Assert.Empty(Findings.In(new()
+    {
+        Entities = [Entity("orders/1/ada", 900_000) with { MessageRate = 0.3 }, Entity("orders/1/bob", 100)],
+    }));
 
     [Theory]
     [InlineData(9, 18, 26, true)]

@@ -20,8 +20,9 @@ internal interface IStatistics
     /// <summary>A message from another node is about to be delivered.</summary>
     void OnReceived(object message, IActorRef sender, IActorRef recipient, int size);
 
-    /// <summary>A local region has chosen the shard of a message.</summary>
-    void OnShardChosen(object message, string type, string shard, string entity);
+    /// <summary>Returns what a new region or proxy calls with each message, its shard and its entity.</summary>
+    /// <param name="type">The type of its entities.</param>
+    Action<object, string, string> ObserveRegion(string type);
 
     MessageReport Read(Audience audience = Audience.Page);
 

@@ -1,0 +1,47 @@
+using System.Text.Json;
+using ActorUdp.Endpoints;
+
+namespace ActorUdp;
+
+/// <summary>Something that is wrong with a node now, as in the headline of its dashboard.</summary>
+public sealed record NodeProblem
+{
+    private NodeProblem()
+    {
+    }
+
+    /// <summary>What it is about, as in the metric <c>actorudp.problems</c>: <c>node_missing</c>, for example.</summary>
+    public required string Kind { get; init; }
+
+    /// <summary>Whole sentences. They may name nodes, actors and entities, but contain no message.</summary>
+    public required string Text { get; init; }
+
+    /// <summary>Whether it does harm now. The dashboard then shows it in red, and otherwise in yellow.</summary>
+    public required bool IsBad { get; init; }
+
+    /// <summary>The section of ActorUdp's documentation that says what to do: <c>docs/troubleshooting.md#…</c>.</summary>
+    public required string Help { get; init; }
+
+    /// <summary>
+    /// Returns all problems of a node, the worst first. The list is empty if all is well. It doesn't start ActorUdp, and needs no
+    /// web server. Thread-safe.
+    /// </summary>
+    /// <param name="system">The actor system.</param>
+    public static IReadOnlyList<NodeProblem> Of(ActorSystem system)
+    {
+        ArgumentNullException.ThrowIfNull(system);
+        return
+        [
+            .. Diagnostics.Problem.WorstFirst(NodeProblems.Of(system)).Select(problem => new NodeProblem
+            {
+                Kind = JsonNamingPolicy.SnakeCaseLower.ConvertName($"{problem.Kind}"),
+                Text = problem.PrivateText ?? problem.Text,
+                IsBad = problem.IsBad,
+                Help = problem.Help,
+            }),
+        ];
+    }
+
+    /// <summary>The text, and where to find help.</summary>
+    public override string ToString() => $"{Text} See {Help}.";
+}
