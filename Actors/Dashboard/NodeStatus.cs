@@ -16,7 +16,7 @@ internal sealed class NodeStatus(ActorSystem system)
     /// <summary>The page shows at most this many peers.</summary>
     public const int MaximumPeers = 1000;
 
-    private const string WebSocket = "WebSocket";
+    private const string WebSocket = "WebSocket", PlainPath = "Akka.Remote";
 
     public RecentEvents Events { get; } = new(system);
 
@@ -33,7 +33,8 @@ internal sealed class NodeStatus(ActorSystem system)
         json.WriteNumber("time", (long)time.TotalMilliseconds);
         json.WriteNumber("uptime", (long)system.Uptime.TotalSeconds);
         json.WriteBoolean("isStopped", system.WhenTerminated.IsCompleted);
-        var transport = Transport();
+        var transport = NodeProblems.TransportOf(system);
+        json.WriteBoolean("isRunning", IsRunning(transport));
         json.WriteString("name", transport?.NodeName ?? system.Name);
         json.WriteString("address", transport?.Core.Identity.Address?.HostAndPort);
         var tls = transport?.Core.Services.Tls;
@@ -45,9 +46,15 @@ internal sealed class NodeStatus(ActorSystem system)
         foreach (var member in members.Take(MaximumPeers))
             Write(json, member);
         json.WriteEndArray();
-        var problems = Problem.Shown(ProblemsOf(transport));
+        var all = NodeProblems.Of(system);
+        var problems = Problem.Shown(all);
+
+        // The page can unfold the others, so it needs no line that counts them.
         json.WritePropertyName("problems");
-        StatisticsJson.Of(problems).WriteTo(json);
+        StatisticsJson.Of(problems.Intersect(all)).WriteTo(json);
+        json.WritePropertyName("moreProblems");
+        StatisticsJson.Of(Problem.WorstFirst(all.Except(problems))).WriteTo(json);
+        json.WriteBoolean("hasOtherRemoting", NodeProblems.HasOtherRemoting(system));
         if (transport?.Core.Services.Remoting?.ReadStatistics() is { } report)
         {
             json.WritePropertyName("statistics");
@@ -56,6 +63,7 @@ internal sealed class NodeStatus(ActorSystem system)
         var rows = Rows(transport);
         json.WriteNumber("peerCount", rows.Length);
         json.WriteNumber("connected", rows.Count(row => row.State == "connected"));
+        json.WriteNumber("connectedPlain", rows.Count(row => row is { State: "connected", Path: PlainPath }));
         WriteRows(json, rows);
         return buffer.WrittenMemory;
     }
@@ -68,9 +76,13 @@ internal sealed class NodeStatus(ActorSystem system)
         using var json = new Utf8JsonWriter(buffer);
         json.WriteStartObject();
         json.WriteNumber("time", (long)time.TotalMilliseconds);
-        WriteRows(json, Rows(Transport()).Select(row => row with { Name = "", Problem = "", Path = "", Tls = "" }));
+        var transport = NodeProblems.TransportOf(system);
+        json.WriteBoolean("isRunning", IsRunning(transport));
+        WriteRows(json, Rows(transport).Select(row => row with { Name = "", Problem = "", Path = "", Tls = "" }));
         return buffer.WrittenMemory;
     }
+
+    private static bool IsRunning(UdpTransport? transport) => transport is { Bound.IsCompletedSuccessfully: true };
 
     private static string Describe(TransportTls? tls) => tls is null
         ? "TLS is off."
@@ -97,27 +109,6 @@ internal sealed class NodeStatus(ActorSystem system)
         json.Flush();
     }
 
-    private Problem[] ProblemsOf(UdpTransport? transport)
-    {
-        if (transport is not null)
-            return transport.Core.Problems();
-        return system.WhenTerminated.IsCompleted ? [NodeProblems.ShutDown] : [];
-    }
-
-    /// <summary>Returns null before the program uses ActorUdp, and if it could not start.</summary>
-    private UdpTransport? Transport()
-    {
-        try
-        {
-            return system.TryGetExtension(out UdpTransport? transport) ? transport : null;
-        }
-        catch (Exception)
-        {
-            // Akka stores the exception of an extension that fails to start, and throws it again. The program has already got it.
-            return null;
-        }
-    }
-
     /// <summary>Returns a row for each peer. Those with problems are first.</summary>
     private Row[] Rows(UdpTransport? transport) =>
         transport is null ? [] : [.. Rows(transport.Core).OrderBy(row => row.State == "connected")];
@@ -137,19 +128,26 @@ internal sealed class NodeStatus(ActorSystem system)
         {
             var stats = link.Connection.Stats;
             InboundLink[] dialed = [.. inbound[link.Name]];
+            var isConnected = stats.State == OutboundState.Established;
+            var path = link.Peer.IsUnadvertised && dialed.Length > 0 ? PathOf(dialed[0]) : PathTo(link);
+
+            // Only acknowledgements show a loss, and TCP repairs its own unseen.
+            var seesLosses = isConnected && path is not ("TCP" or WebSocket);
             yield return Of(link.Name, dialed) with
             {
                 Name = link.Events.NodeName.Length > 0 ? link.Events.NodeName : dialed.FirstOrDefault()?.Connection.Peer.NodeName ?? "",
-                State = stats.State == OutboundState.Established ? "connected"
+                State = isConnected ? "connected"
                     : Events.HasLeft(link.Name) ? "left"
                     : link.Waits.Unavailable is null ? "connecting"
                     : "unreachable",
-                Problem = stats.State == OutboundState.Established ? "" : link.Waits.Unavailable is { } why ? why.Message : "",
-                Path = link.Peer.IsUnadvertised && dialed.Length > 0 ? PathOf(dialed[0]) : PathTo(link),
+                Problem = isConnected ? "" : link.Waits.Unavailable is { } why ? why.Message : "",
+
+                // Without a connection, a link only has a path that it tries.
+                Path = isConnected ? path : "",
                 Tls = TlsOf(link.Name),
-                RoundTrip = stats.Rtt,
+                RoundTrip = isConnected && stats.Rtt > TimeSpan.Zero ? stats.Rtt : null,
                 PacketsSent = stats.PacketsSent,
-                PacketsLost = stats.PacketsLost - stats.PacketsSpuriouslyLost,
+                PacketsLost = seesLosses ? stats.PacketsLost - stats.PacketsSpuriouslyLost : null,
                 BytesSent = stats.BytesSent,
                 BytesQueued = stats.ControlQueuedBytes + stats.OrdinaryQueuedBytes + stats.BulkQueuedBytes,
             };
@@ -165,11 +163,20 @@ internal sealed class NodeStatus(ActorSystem system)
                 Name = first.Connection.Peer.NodeName,
                 Path = PathOf(first),
                 Tls = TlsOf(links.Key),
+                BytesSent = 0,
+                BytesQueued = 0,
             };
         }
         var overTcp = core.Services.Tls?.Streams.Keys.Select(stream => stream.Peer) ?? [];
+
+        // ActorUdp doesn't see the traffic of these, and only Akka notices their silence.
+        var members = core.Services.Remoting?.Members ?? [];
+        var silent = members.Where(member => member.IsUnreachable).Select(member => member.Address).ToHashSet();
         foreach (var peer in plain.Union(overTcp.Where(peer => !known.Contains(peer) && !inbound.Contains(peer))))
-            yield return new Row { Address = peer.HostAndPort, Path = "Akka.Remote", Tls = TlsOf(peer) };
+        {
+            var state = silent.Contains(peer.HostAndPort) ? "unreachable" : "connected";
+            yield return new Row { Address = peer.HostAndPort, State = state, Path = PlainPath, Tls = TlsOf(peer) };
+        }
     }
 
     private static Row Of(PeerAddress peer, InboundLink[] dialed) => new()
@@ -190,7 +197,7 @@ internal sealed class NodeStatus(ActorSystem system)
         _ => "UDP",
     };
 
-    /// <summary>A peer. The page reads the values in the order of <see cref="Write"/>.</summary>
+    /// <summary>A peer. The page reads the values in the order of <see cref="Write"/>. Unknown figures are null.</summary>
     private sealed record Row
     {
         public required string Address { get; init; }
@@ -205,17 +212,17 @@ internal sealed class NodeStatus(ActorSystem system)
 
         public string Tls { get; init; } = "";
 
-        public TimeSpan RoundTrip { get; init; }
+        public TimeSpan? RoundTrip { get; init; }
 
-        public long PacketsSent { get; init; }
+        public long? PacketsSent { get; init; }
 
-        public long PacketsLost { get; init; }
+        public long? PacketsLost { get; init; }
 
-        public long BytesSent { get; init; }
+        public long? BytesSent { get; init; }
 
-        public long BytesReceived { get; init; }
+        public long? BytesReceived { get; init; }
 
-        public long BytesQueued { get; init; }
+        public long? BytesQueued { get; init; }
 
         public void Write(Utf8JsonWriter json)
         {
@@ -225,12 +232,15 @@ internal sealed class NodeStatus(ActorSystem system)
             json.WriteStringValue(State);
             json.WriteStringValue(Problem);
             json.WriteStringValue(Path);
-            json.WriteNumberValue((long)RoundTrip.TotalMicroseconds);
-            json.WriteNumberValue(PacketsSent);
-            json.WriteNumberValue(PacketsLost);
-            json.WriteNumberValue(BytesSent);
-            json.WriteNumberValue(BytesReceived);
-            json.WriteNumberValue(BytesQueued);
+            var microseconds = (long?)RoundTrip?.TotalMicroseconds;
+            long?[] figures = [microseconds, PacketsSent, PacketsLost, BytesSent, BytesReceived, BytesQueued];
+            foreach (var figure in figures)
+            {
+                if (figure is { } known)
+                    json.WriteNumberValue(known);
+                else
+                    json.WriteNullValue();
+            }
             if (Tls.Length > 0)
                 json.WriteStringValue(Tls);
             json.WriteEndArray();

@@ -16,7 +16,8 @@ internal static class PageFiles
         + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     /// <summary>The files that the page refers to.</summary>
-    public static IEnumerable<string> Names => ["dashboard.css", "dashboard.js", "icon.png", Manual, "troubleshooting.css"];
+    public static IEnumerable<string> Names =>
+        ["connection.js", "dashboard.css", "dashboard.js", "icon.png", Manual, "troubleshooting.css"];
 
     public static Task SendPage(HttpContext context)
     {

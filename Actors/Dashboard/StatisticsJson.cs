@@ -18,11 +18,11 @@ internal static class StatisticsJson
         ["types"] = Of(report.Types),
         ["recipients"] = Of(report.Recipients),
         ["shards"] = Of(report.Shards),
-        ["largest"] = report.Largest is { } one ? new JsonArray(one.Type, one.Recipient, one.Bytes) : null,
+        ["largest"] = report.Largest is { Bytes: > 0 } one ? new JsonArray(one.Type, one.Recipient, one.Bytes) : null,
         ["sampledOneIn"] = report.SampledOneIn,
     }.WriteTo(json);
 
-    public static JsonArray Of(Problem[] problems) =>
+    public static JsonArray Of(IEnumerable<Problem> problems) =>
         ArrayOf(problems, problem => [problem.Level, problem.PrivateText ?? problem.Text, $"{PageFiles.Manual}#{problem.Section}"]);
 
     private static JsonArray Of(RequestFigures[] all)
@@ -47,7 +47,7 @@ internal static class StatisticsJson
             var (times, ended) = (row.Rate + row.Overdue > 0 ? row.TimesNow : row.RecentTimes, row.Recent);
             return
             [
-                row.Recipient, row.Type, row.Node, row.Rate, times.P50, times.P99,
+                row.Recipient, row.Type, row.Node, row.Rate, Known(times.P50), Known(times.P99),
                 ended.Failed, ended.TimedOut, ended.Cancelled, row.Overdue,
             ];
         });
@@ -60,9 +60,17 @@ internal static class StatisticsJson
         var shown = named.OrderByDescending(row => row.ByteRate).Take(TrafficRows)
             .Union(named.OrderByDescending(row => row.MessageRate).Take(TrafficRows)).ToList();
         if (active.Except(shown).ToArray() is [_, ..] rest)
-            shown.Add(new(MessageReport.Others, 0, 0, rest.Sum(row => row.MessageRate), rest.Sum(row => row.ByteRate)));
-        return ArrayOf(shown, row => [row.Name, row.MessageRate, row.ByteRate, row.IsSlow]);
+        {
+            shown.Add(new(MessageReport.Others, 0, 0, rest.Sum(row => row.MessageRate), rest.Sum(row => row.ByteRate))
+            {
+                LacksSizes = rest.Any(row => row.LacksSizes),
+            });
+        }
+        return ArrayOf(shown, row => [row.Name, row.MessageRate, row.ByteRate, row.IsSlow, row.LacksSizes]);
     }
+
+    // Without an answer, there is no time.
+    private static double? Known(double seconds) => seconds > 0 ? seconds : null;
 
     private static JsonArray ArrayOf<T>(IEnumerable<T> rows, Func<T, JsonNode?[]> cells) =>
         new([.. rows.Select(row => new JsonArray(cells(row)))]);

@@ -8,4 +8,16 @@ public sealed class BrowserFactAttribute : FactAttribute
         if (Chromium.Program is null)
             Skip = "chromium is not installed";
     }
+
+    /// <summary>Whether it also needs Unix.</summary>
+    public bool NeedsSignals
+    {
+        get;
+        set
+        {
+            field = value;
+            if (value)
+                Skip ??= new UnixFactAttribute().Skip;
+        }
+    }
 }

@@ -1,7 +1,5 @@
-using System.Collections.Concurrent;
 using ActorUdp.TestKit;
 using Microsoft.Extensions.Time.Testing;
-using PuppeteerSharp;
 
 namespace ActorUdp.Specs.Dashboard;
 
@@ -11,28 +9,26 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
 {
     private const string HostileName = "<img src=x onerror=alert(1)>";
 
-    private readonly ConcurrentQueue<string> _problems = [];
-
     [BrowserFact]
     public async Task Shows_three_peers_and_their_traffic()
     {
         await using var node = await WebNode.Start();
         UdpTransport[] others = [node.StartOther("stock"), node.StartOther("billing"), node.StartOther(HostileName)];
         await Task.WhenAll(others.Select(other => node.Udp.ConnectAsync(other.LocalAddress)));
-        await using var page = await chromium.Open(node.Page, _problems);
+        await using var page = await chromium.Open(node.Page);
 
-        await Until(page, "document.querySelector('#summary').textContent === '3 peers connected'");
+        await page.Until("document.querySelector('#summary').textContent === '3 peers connected'");
         Assert.Equal(
             others.Select(other => other.LocalAddress.HostAndPort + other.NodeName).Order(),
-            (await Texts(page, "#peers tbody th")).Order());
+            (await page.Texts("#peers tbody th")).Order());
 
         // The charts of one peer show its traffic. Their scale is 1 KiB/s without any.
-        await page.EvaluateExpressionAsync("document.querySelector('tbody button').click()");
-        var peer = Assert.Single(await Texts(page, "#subject"));
+        await page.Evaluate("document.querySelector('tbody button').click()");
+        var peer = Assert.Single(await page.Texts("#subject"));
         Assert.Equal(SendResult.Accepted, node.Udp.Open(peer, ChannelKind.Ordinary, "nobody").TrySend(new byte[100_000]));
-        await Until(page, "/Throughput\\d{2,} KiB/.test(document.querySelector('figcaption').textContent)");
-        await Until(page, "document.querySelector('path.line').getAttribute('d').split('L').length > 3");
-        Assert.Empty(_problems);
+        await page.Until("/Throughput\\d{2,} KiB/.test(document.querySelector('figcaption').textContent)");
+        await page.Until("document.querySelector('path.line').getAttribute('d').split('L').length > 3");
+        Assert.Empty(page.Errors);
     }
 
     [BrowserFact]
@@ -50,17 +46,17 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
             }
             time.Advance(TimeSpan.FromSeconds(5));
         }
-        await using var page = await chromium.Open(node.Page, _problems);
+        await using var page = await chromium.Open(node.Page);
 
         // No time passes while the page is open.
-        await Until(page, "document.querySelector('#summary').textContent === '2 peers connected'");
-        Assert.Equal(["last 5 min"], await Texts(page, "#moment"));
+        await page.Until("document.querySelector('#summary').textContent === '2 peers connected'");
+        Assert.Equal(["last 5 min"], await page.Texts("#moment"));
         Assert.All(await Lines(), points => Assert.InRange(points, 55, 60));
-        await page.EvaluateExpressionAsync("document.querySelector('tbody button').click()");
+        await page.Evaluate("document.querySelector('tbody button').click()");
         Assert.All((await Lines()).Where(points => points > 1), points => Assert.InRange(points, 55, 60));
-        Assert.Empty(_problems);
+        Assert.Empty(page.Errors);
 
-        Task<int[]> Lines() => page.EvaluateExpressionAsync<int[]>(
+        Task<int[]> Lines() => page.Evaluate<int[]>(
             "[...document.querySelectorAll('path.line')].map(line => line.getAttribute('d').split('L').length)");
     }
 
@@ -73,16 +69,16 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
         // One node is reachable at many addresses of this machine. Each is a peer with a connection of its own.
         var port = node.StartOther("stock", host: "0.0.0.0").LocalAddress.Port;
         await Task.WhenAll(Enumerable.Range(1, Count).Select(number => node.Udp.ConnectAsync($"127.0.1.{number}:{port}")));
-        await using var page = await chromium.Open(node.Page, _problems, width: 500);
+        await using var page = await chromium.Open(node.Page, width: 500);
 
-        await Until(page, $"document.querySelector('#summary').textContent === '{Count} peers connected'");
+        await page.Until($"document.querySelector('#summary').textContent === '{Count} peers connected'");
         Assert.Equal(Enumerable.Range(1, Count).Select(number => $"127.0.1.{number}:{port}"),
-            await Texts(page, "#peers tbody th button"));
-        Assert.Equal(500, await page.EvaluateExpressionAsync<int>("innerWidth"));
+            await page.Texts("#peers tbody th button"));
+        Assert.Equal(500, await page.Evaluate<int>("innerWidth"));
         Assert.True(
-            await page.EvaluateExpressionAsync<bool>("document.documentElement.scrollWidth <= innerWidth"),
+            await page.Evaluate<bool>("document.documentElement.scrollWidth <= innerWidth"),
             "The page is wider than the window.");
-        Assert.Empty(_problems);
+        Assert.Empty(page.Errors);
     }
 
     [BrowserFact]
@@ -105,11 +101,11 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
         await network.Advance(TimeSpan.FromSeconds(10));
         var node = await WebNode.Start(system: network["a"].System);
         await using var server = node.Server;
-        await using var page = await chromium.Open(node.Page, _problems);
-        await Until(page, "document.querySelectorAll('#members tbody tr').length === 5");
+        await using var page = await chromium.Open(node.Page);
+        await page.Until("document.querySelectorAll('#members tbody tr').length === 5");
         Assert.Equal(
             ["a:9000this node", "Responsive", "Up", $"{HostileName}, orders", "1.2.3", "ready"],
-            await Texts(page, "#members tbody tr:first-child > *"));
+            await page.Texts("#members tbody tr:first-child > *"));
 
         network.Block("c");
         network.Isolate("e");
@@ -120,12 +116,13 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
         await network.Until(() => Akka.Cluster.Cluster.Get(network["a"].System).State.Unreachable.Count > 0, TimeSpan.FromMinutes(1));
 
         // An earlier snapshot may have the same summary.
-        await Until(page, "document.querySelector('#members .high') !== null");
-        await Until(page, "/@e:9000. That node is silent.*@c:9000 answers, but/.test(document.querySelector('#summary.bad').textContent)");
-        Assert.Equal(["Responsive", "Responsive", "Busy", "Responsive", "Silent"], await Texts(page, "#members .state"));
-        Assert.Equal(["Up, unreachable"], await Texts(page, "#members .high"));
-        Assert.Equal("waits for c:9000", (await Texts(page, "#members .failover")).Last());
-        Assert.Empty(_problems);
+        await page.Until("document.querySelector('#members .high') !== null");
+        await page.Until(
+            "/@e:9000. That node is silent.*@c:9000 answers, but/.test(document.querySelector('#summary.bad').textContent)");
+        Assert.Equal(["Responsive", "Responsive", "Busy", "Responsive", "Silent"], await page.Texts("#members .state"));
+        Assert.Equal(["Up, unreachable"], await page.Texts("#members .high"));
+        Assert.Equal("waits for c:9000", (await page.Texts("#members .failover")).Last());
+        Assert.Empty(page.Errors);
     }
 
     [BrowserFact]
@@ -139,17 +136,37 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
         await network.Advance(TimeSpan.FromSeconds(6));
         var node = await WebNode.Start(system: asker);
         await using var server = node.Server;
-        await using var page = await chromium.Open(node.Page, _problems);
+        await using var page = await chromium.Open(node.Page);
 
-        await Until(page, "document.querySelector('#summary').className === 'bad'");
-        Assert.Equal([$"Requests to {HostileName} at b:9000: 1 open for more than 5 s."], await Texts(page, "#summary"));
-        Assert.Equal([HostileName, "String", "b:9000"], await Texts(page, "#requests td:not(.number)"));
-        Assert.Equal(["1"], await Texts(page, "#requests td:last-child"));
-        Assert.DoesNotContain("secret content", await page.GetContentAsync(), StringComparison.Ordinal);
+        await page.Until("document.querySelector('#summary').className === 'bad'");
+        Assert.Equal([$"Requests to {HostileName} at b:9000: 1 open for more than 5 s."], await page.Texts("#summary"));
+        Assert.Equal([HostileName, "String", "b:9000"], await page.Texts("#requests td:not(.number)"));
+        Assert.Equal(["1"], await page.Texts("#requests td:last-child"));
+        Assert.DoesNotContain("secret content", await page.Tab.GetContentAsync(), StringComparison.Ordinal);
 
-        await page.GoToAsync(await page.EvaluateExpressionAsync<string>("document.querySelector('#summary a').href"));
-        Assert.Equal(["An Ask gets no answer"], await Texts(page, ":target"));
-        Assert.Empty(_problems);
+        await page.Tab.GoToAsync(await page.Evaluate<string>("document.querySelector('#summary a').href"));
+        Assert.Equal(["An Ask gets no answer"], await page.Texts(":target"));
+        Assert.Empty(page.Errors);
+    }
+
+    [BrowserFact]
+    public async Task Problems_beyond_the_first_of_their_kind_can_be_unfolded()
+    {
+        await using var network = new SimulatedNetwork(seed: 1, SimulatedTime.Virtual);
+        var asker = network.CreateNode("a", "akka.actor.provider = remote").System;
+        for (var number = 1; number <= 6; number++)
+            _ = asker.ActorSelection($"/user/desk{number}").Ask("hello");
+        await network.Advance(TimeSpan.FromSeconds(6));
+        var node = await WebNode.Start(system: asker);
+        await using var server = node.Server;
+        await using var page = await chromium.Open(node.Page);
+
+        await page.Until("document.querySelector('#more summary').textContent === '3 more problems'");
+
+        Assert.Equal(
+            Enumerable.Range(1, 6).Select(number => $"Requests to /user/desk{number}: 1 open for more than 5 s."),
+            await page.Texts("header a"));
+        Assert.Empty(page.Errors);
     }
 
     // In virtual time, a node that is blocked or cut off would wait long for its orderly shutdown.
@@ -161,16 +178,5 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
             foreach (var member in network.Nodes)
                 await network.Crash(member.Name);
         }
-    }
-
-    private static Task<string[]> Texts(IPage page, string selector) => page.EvaluateExpressionAsync<string[]>(
-        $"[...document.querySelectorAll('{selector}')].map(element => element.textContent)");
-
-    /// <summary>Waits until a JavaScript expression is true.</summary>
-    private async Task Until(IPage page, string condition)
-    {
-        var failure = await Record.ExceptionAsync(
-            () => page.WaitForFunctionAsync($"() => {{ try {{ return {condition}; }} catch {{ return false; }} }}"));
-        Assert.True(failure is null, $"Never true: {condition}\n{failure?.Message}\n{string.Join('\n', _problems)}");
     }
 }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using ActorUdp.Harness;
 using PuppeteerSharp;
 
@@ -17,23 +16,16 @@ public sealed class Chromium : IAsyncLifetime
 
     /// <summary>Opens a page.</summary>
     /// <param name="address">Its address.</param>
-    /// <param name="problems">Gets errors and warnings in the console, exceptions, and dialogs.</param>
     /// <param name="width">The width of the window in CSS pixels.</param>
-    public async Task<IPage> Open(string address, ConcurrentQueue<string> problems, int width = 1280)
+    internal async Task<OpenPage> Open(string address, int width = 1280)
     {
-        _browser ??= await Puppeteer.LaunchAsync(
-            new LaunchOptions { ExecutablePath = Program, Args = ["--no-sandbox", "--disable-gpu"], Timeout = TimeoutMs });
-        var page = await _browser.NewPageAsync();
-        page.DefaultTimeout = TimeoutMs;
-        page.PageError += (_, error) => problems.Enqueue(error.Message);
-        page.Dialog += (_, opened) => problems.Enqueue($"dialog: {opened.Dialog.Message}");
-        page.Console += (_, logged) =>
-        {
-            if (logged.Message.Type is ConsoleType.Error or ConsoleType.Warning or ConsoleType.Assert)
-                problems.Enqueue(logged.Message.Text);
-        };
-        await page.SetViewportAsync(new ViewPortOptions { Width = width, Height = 800 });
-        await page.GoToAsync(address);
+        string[] arguments = ["--no-sandbox", "--disable-gpu", "--disable-background-networking", "--disable-component-update"];
+        _browser ??= await Puppeteer.LaunchAsync(new() { ExecutablePath = Program, Args = arguments, Timeout = TimeoutMs });
+        var tab = await _browser.NewPageAsync();
+        tab.DefaultTimeout = TimeoutMs;
+        var page = new OpenPage(tab);
+        await page.Resize(width);
+        await tab.GoToAsync(address);
         return page;
     }
 

@@ -43,7 +43,7 @@ public sealed partial class EndpointSpec
 
         var page = await Get("actor-udp/");
         string[] files = [.. ReferencePattern().Matches(page).Select(match => match.Groups[1].Value).Distinct()];
-        Assert.Equal(["dashboard.css", "dashboard.js", "icon.png"], files.Order());
+        Assert.Equal(["connection.js", "dashboard.css", "dashboard.js", "icon.png"], files.Order());
         foreach (var file in files)
         {
             var content = await Get($"actor-udp/{file}");
@@ -103,7 +103,7 @@ public sealed partial class EndpointSpec
 
         IEndpointRouteBuilder routes = server;
         Endpoint[] endpoints = [.. routes.DataSources.SelectMany(source => source.Endpoints)];
-        Assert.Equal(7, endpoints.Length);
+        Assert.Equal(8, endpoints.Length);
         Assert.All(endpoints, endpoint => Assert.NotNull(endpoint.Metadata.GetMetadata<EndpointSpec>()));
     }
 

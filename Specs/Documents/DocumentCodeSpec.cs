@@ -47,6 +47,10 @@ public sealed class DocumentCodeSpec
         global using Microsoft.Extensions.DependencyInjection;
         """);
 
+    [Fact]
+    public void The_list_of_problems_needs_no_using() =>
+        Compile($"Akka.Actor.ActorSystem system = null!;\n{Block("guide/monitoring.md", 2)}");
+
     /// <summary>With Akka's default, the coordinator's state ends with its node, and entities then run twice.</summary>
     [Fact]
     public void Each_example_with_a_shard_region_uses_Distributed_Data()
@@ -92,7 +96,7 @@ public sealed class DocumentCodeSpec
         Assert.Equal(
             [
                 "Hosts/Samples/RollingUpgrade/README.md: 1", "Hosts/Samples/Shop/README.md: 1", "README.md: 1",
-                "docs/guide/compare.md: 1", "docs/guide/kubernetes.md: 1", "docs/guide/monitoring.md: 2", "docs/guide/switch.md: 1",
+                "docs/guide/compare.md: 1", "docs/guide/kubernetes.md: 1", "docs/guide/monitoring.md: 3", "docs/guide/switch.md: 1",
                 "docs/guide/test.md: 1", "docs/internals/simulation.md: 1", "docs/reference/channels.md: 6", "docs/reference/consensus.md: 3",
                 "docs/reference/kubernetes-variants.md: 1", "docs/reference/serializers.md: 1", "docs/reference/testkit.md: 2",
                 "docs/reference/tls.md: 3", "docs/troubleshooting.md: 1",

@@ -1,5 +1,6 @@
 // The node first sends samples of the last five minutes, and then its peers once a second. Both have totals since the connections began,
 // from which this page derives rates. Other nodes choose their names, so texts are only ever assigned to textContent.
+// A figure is null if it is unknown.
 
 // In seconds.
 const historyLength = 300;
@@ -23,8 +24,12 @@ function scaled(value, base, units) {
 
 const bytes = value => scaled(value, 1024, ['B', 'KiB', 'MiB', 'GiB']);
 const rate = value => scaled(value, 1024, ['B/s', 'KiB/s', 'MiB/s', 'GiB/s']);
-const duration = value => value ? scaled(value, 1000, ['µs', 'ms', 's']) : ['–', ''];
+const duration = value => scaled(value, 1000, ['µs', 'ms', 's']);
 const percent = value => [value === 0 || value >= 9.95 ? value.toFixed(0) : value < 0.1 ? '< 0.1' : value.toFixed(1), '%'];
+
+const unknown = '–';
+const partsOf = (format, value) => value === null ? [unknown, ''] : format(value);
+const textOf = (format, value) => partsOf(format, value).join(' ').trim();
 
 function age(seconds) {
   const [large, small] = seconds >= 86400 ? [[86400, 'd'], [3600, 'h']] : seconds >= 3600 ? [[3600, 'h'], [60, 'min']] : [[60, 'min'], [1, 's']];
@@ -53,6 +58,28 @@ function add(parent, name, className, text) {
   return element;
 }
 
+/** Browsers would break a line at each hyphen of a host name. This moves as a whole, or else breaks after a dot or an @. */
+function addWhole(parent, className, text) {
+  const whole = add(parent, 'bdi', `whole ${className}`);
+  whole.dir = 'ltr';
+  text.split(/(?<=[.@])/).forEach(part => add(whole, 'span', 'whole', part));
+}
+
+/** Keeps addresses together, and numbers with their units. */
+function setSentence(element, text) {
+  if (element.textContent !== text) {
+    element.replaceChildren();
+    const parts = text.split(/(\S+:\d+\S*|\b\d+ (?:%|s\b|min\b)[.,]?)/);
+    parts.forEach((part, index) => index % 2 ? addWhole(element, '', part) : element.append(part));
+  }
+}
+
+function markFigure(cell, value) {
+  cell.classList.toggle('zero', value === 0);
+  cell.classList.toggle('unknown', value === null);
+  cell.title = value === null ? 'unknown' : '';
+}
+
 function addSvg(parent, name, className) {
   const element = document.createElementNS('http://www.w3.org/2000/svg', name);
   element.setAttribute('class', className);
@@ -73,6 +100,12 @@ function read([address, name, state, problem, path, roundTrip, packets, lost, se
   return { address, name, state, problem, path, roundTrip, queued, tls, totals: { packets, lost, sent, received } };
 }
 
+/** The sum of what is known. Without any peer, there really is nothing. */
+function sumOf(points, name) {
+  const known = points.map(point => point[name]).filter(value => value !== null);
+  return points.length && !known.length ? null : known.reduce((total, value) => total + value, 0);
+}
+
 function update(message) {
   const elapsed = all.points.length ? (message.time - all.points.at(-1).time) / 1000 : 0;
   const current = new Set();
@@ -80,18 +113,22 @@ function update(message) {
     current.add(now.address);
     const peer = peers.get(now.address) ?? { points: [] };
     const before = peer.totals;
+    const growth = name => {
+      const [first, last] = [before?.[name] ?? null, now.totals[name]];
 
-    // Totals begin again at 0 with a new connection.
-    const growth = name => before && elapsed > 0 ? Math.max(0, now.totals[name] - before[name]) : 0;
+      // Totals begin again at 0 with a new connection.
+      return first === null || last === null ? null : Math.max(0, last - first);
+    };
+    const rateOf = name => growth(name) === null || elapsed <= 0 ? null : growth(name) / elapsed;
     Object.assign(peer, now);
     peers.set(now.address, peer);
     push(peer, {
       time: message.time,
-      sent: growth('sent') / (elapsed || 1),
-      received: growth('received') / (elapsed || 1),
-      packets: growth('packets'),
+      sent: rateOf('sent'),
+      received: rateOf('received'),
+      packets: growth('lost') === null ? null : growth('packets'),
       lost: growth('lost'),
-      roundTrip: now.state === 'connected' ? now.roundTrip : 0,
+      roundTrip: now.roundTrip,
       queued: now.queued,
     });
   }
@@ -101,16 +138,16 @@ function update(message) {
     }
   }
   const points = [...peers.values()].map(peer => peer.points.at(-1));
-  const sum = name => points.reduce((total, point) => total + point[name], 0);
-  const roundTrips = points.map(point => point.roundTrip).filter(value => value > 0).sort((a, b) => a - b);
+  const sum = name => message.isRunning ? sumOf(points, name) : null;
+  const roundTrips = points.map(point => point.roundTrip).filter(value => value !== null).sort((a, b) => a - b);
   push(all, {
     time: message.time,
     sent: sum('sent'),
     received: sum('received'),
     packets: sum('packets'),
     lost: sum('lost'),
-    roundTrip: (roundTrips[(roundTrips.length - 1) >> 1] + roundTrips[roundTrips.length >> 1]) / 2 || 0,
-    highest: roundTrips.at(-1) ?? 0,
+    roundTrip: roundTrips.length ? (roundTrips[(roundTrips.length - 1) >> 1] + roundTrips[roundTrips.length >> 1]) / 2 : null,
+    highest: roundTrips.at(-1) ?? null,
     queued: sum('queued'),
   });
 }
@@ -122,12 +159,9 @@ function push(peer, point) {
   }
 
   // Some peers get only a few datagrams per second. In a shorter period, a single loss would be a high percentage.
-  let packets = 0, lost = 0;
-  for (const { packets: more, lost: moreLost } of peer.points.filter(({ time }) => time > point.time - lossWindow * 1000)) {
-    packets += more;
-    lost += moreLost;
-  }
-  point.loss = packets ? Math.min(100, 100 * lost / packets) : 0;
+  const recent = peer.points.filter(({ time }) => time > point.time - lossWindow * 1000);
+  const packets = sumOf(recent, 'packets');
+  point.loss = packets && point.lost !== null ? Math.min(100, 100 * sumOf(recent, 'lost') / packets) : null;
 }
 
 // Charts
@@ -159,14 +193,31 @@ function createCharts() {
     });
     svg.addEventListener('pointermove', event => {
       const box = svg.getBoundingClientRect();
-      hovered = 1 - (event.clientX - box.left) / box.width;
-      renderCharts();
+      hover(1 - (event.clientX - box.left) / box.width);
     });
-    svg.addEventListener('pointerleave', () => {
-      hovered = null;
-      renderCharts();
-    });
+    svg.addEventListener('pointerleave', () => hover(null));
   }
+  byId('figures').addEventListener('blur', () => hover(null));
+  byId('figures').addEventListener('keydown', event => {
+    const step = { ArrowLeft: 1 / 60, ArrowRight: -1 / 60 }[event.key];
+    if (step && !event.altKey && !event.metaKey) {
+      event.preventDefault();
+      const moment = Math.min(1, (hovered ?? 0) + step);
+      hover(moment > 0.001 ? moment : null);
+    }
+  });
+}
+
+/** Shows the figures of a moment: 0 is now, and 1 the left end of the charts. */
+function hover(moment) {
+  hovered = moment;
+  renderCharts();
+}
+
+/** The line has a gap where a figure is unknown. */
+function lineOf(points, name, x, y) {
+  const pen = index => index === 0 || points[index - 1][name] === null ? 'M' : 'L';
+  return points.map((point, index) => point[name] === null ? '' : `${pen(index)}${x(point)} ${y(point[name])}`).join('');
 }
 
 /** The lowest of 1, 2, 5, 10 … that isn't below the value, in its unit. */
@@ -189,7 +240,7 @@ function renderCharts() {
   const at = hovered === null
     ? points.at(-1)
     : points.findLast(point => now - point.time >= (hovered * span - 0.5) * 1000) ?? points[0];
-  setText(byId('subject'), selected ? selected.address : 'All peers');
+  setText(byId('subject'), selected ? selected.address : status.connectedPlain ? 'All peers with ActorUdp' : 'All peers');
   byId('all').hidden = selected === null;
   setText(byId('moment'), hovered === null ? `last ${age(span)}` : `${age((now - at.time) / 1000)} ago`);
   for (const { format, base, least, keys, scale, cursor } of charts) {
@@ -201,11 +252,12 @@ function renderCharts() {
     cursor.setAttribute('d', hovered === null ? '' : `M${x(at)} 0V${height}`);
     for (const { name, key, value, path } of keys) {
       key.hidden = at[name] === undefined;
-      path.setAttribute('d', key.hidden ? '' : 'M' + points.map(point => `${x(point)} ${y(point[name])}`).join('L'));
+      path.setAttribute('d', key.hidden ? '' : lineOf(points, name, x, y));
       if (!key.hidden) {
         // The median of one peer is its own value.
         key.label.hidden = selected !== null && name === 'roundTrip';
-        setText(value, format(at[name]).join(' '));
+        setText(value, textOf(format, at[name]));
+        markFigure(value, at[name]);
       }
     }
   }
@@ -214,6 +266,8 @@ function renderCharts() {
 // Table
 
 const stateTexts = { connected: 'Connected', connecting: 'Connecting', unreachable: 'Unreachable', left: 'Shut down' };
+const plainNote = "It doesn't use ActorUdp, so its figures are unknown";
+const longAddress = 22;
 const severity = ['unreachable', 'connecting', 'connected', 'left'];
 const latest = (peer, name) => peer.points.at(-1)[name];
 const columns = [
@@ -253,13 +307,14 @@ function createRow(peer) {
   peer.cells = columns.map(column => {
     const isHeader = column.name === 'address';
     const cell = add(row, isHeader ? 'th' : 'td', column.name);
+    cell.dataset.title = column.title;
     cell.setAttribute('role', isHeader ? 'rowheader' : 'cell');
     if (isHeader) {
       cell.scope = 'row';
       const button = add(cell, 'button');
       button.type = 'button';
       button.title = 'Show the charts of this peer';
-      add(button, 'bdi', '', peer.address);
+      addWhole(button, '', peer.address);
       button.addEventListener('click', () => select(selected === peer ? null : peer));
       return { button, name: add(cell, 'bdi', 'name'), tls: add(cell, 'p', 'tls'), problem: add(cell, 'p', 'problem') };
     }
@@ -280,16 +335,17 @@ function renderRow(peer, hasNames) {
       setText(cell.name, hasNames ? peer.name : '');
       setText(cell.tls, peer.tls);
       cell.tls.classList.toggle('weak', peer.tls.includes('no TLS'));
-      setText(cell.problem, peer.problem);
+      setSentence(cell.problem, peer.path === 'Akka.Remote' ? plainNote : peer.problem);
     } else if (column.format) {
       const value = column.value(peer);
-      const [text, unit] = column.format(value);
+      const [text, unit] = partsOf(column.format, value);
       setText(cell.value, text);
       setText(cell.unit, unit);
-      cell.cell.classList.toggle('zero', value === 0);
+      markFigure(cell.cell, value);
       cell.cell.classList.toggle('high', column.name === 'loss' && value >= 1);
     } else {
-      setText(cell.value, column.name === 'state' ? stateTexts[peer.state] : peer.path);
+      setText(cell.value, column.name === 'state' ? stateTexts[peer.state] : peer.path || unknown);
+      markFigure(cell.cell, column.name === 'path' ? peer.path || null : peer.state);
       cell.cell.classList.toggle('detour', peer.path === 'TCP');
     }
   });
@@ -299,7 +355,7 @@ function compare(a, b) {
   const { column, descending } = order;
   if (column) {
     const [x, y] = [column.value(a), column.value(b)];
-    const difference = typeof x === 'string' ? collator.compare(x, y) : x - y;
+    const difference = typeof x === 'string' ? collator.compare(x, y) : (x ?? -1) - (y ?? -1);
     if (difference) {
       return descending ? -difference : difference;
     }
@@ -313,6 +369,7 @@ function renderTable() {
   // All nodes of an Akka cluster have the same name.
   const hasNames = sorted.some(peer => peer.name && peer.name !== status.name);
   sorted.forEach(peer => renderRow(peer, hasNames));
+  byId('peers').classList.toggle('long', sorted.some(peer => peer.address.length > longAddress));
   for (const { header, ...column } of columns) {
     const isSorted = order.column?.name === column.name;
     header.setAttribute('aria-sort', !isSorted ? 'none' : order.descending ? 'descending' : 'ascending');
@@ -326,7 +383,8 @@ function renderTable() {
   }
   const missing = status.peerCount - sorted.length;
   byId('no-peers').hidden = missing === 0 && sorted.length > 0;
-  setText(byId('no-peers'), sorted.length ? `${missing} more peers are not shown.` : 'This node is not connected to others.');
+  const none = status.isRunning ? 'This node is not connected to others.' : 'They are unknown without ActorUdp.';
+  setText(byId('no-peers'), sorted.length ? `${missing} more peers are not shown.` : none);
 }
 
 function select(peer) {
@@ -361,14 +419,14 @@ function renderMembers() {
     row.className = hasLeft(memberStatus, state) ? 'left' : state.toLowerCase();
     const header = add(row, 'th');
     header.scope = 'row';
-    add(header, 'bdi', 'member', address);
+    addWhole(header, 'member', address);
     add(header, 'span', 'name', isSelf ? 'this node' : '');
     add(header, 'p', 'problem', memberProblems[state]);
     add(add(row, 'td', 'state'), 'span', '', state);
     add(row, 'td', isUnreachable ? 'high' : '', isUnreachable ? `${memberStatus}, unreachable` : memberStatus);
-    add(add(row, 'td'), 'bdi', '', roles);
-    add(add(row, 'td'), 'bdi', '', version);
-    add(row, 'td', failover === 'ready' || failover === 'off' ? 'failover' : 'failover blocked', failover);
+    add(add(row, 'td', 'roles'), 'bdi', '', roles);
+    add(add(row, 'td', 'version'), 'bdi', '', version);
+    add(row, 'td', failover === 'ready' || failover === 'off' ? 'failover' : 'failover blocked', failover || unknown);
     [...row.cells].forEach(cell => cell.setAttribute('role', cell === header ? 'rowheader' : 'cell'));
     return row;
   });
@@ -379,6 +437,9 @@ function renderMembers() {
 
 const perSecond = value => [value.toLocaleString('en', { maximumFractionDigits: value < 10 ? 1 : 0 })];
 const seconds = value => duration(value * 1e6);
+
+// Messages to a node without ActorUdp have no size.
+const byteRate = ({ size, isPartial }) => isPartial ? ['≥', ...rate(size)] : rate(size);
 const count = value => [value.toLocaleString('en')];
 
 // Only these are marked. The other ends also occur when all is well.
@@ -394,7 +455,7 @@ function fill(table, columns, rows) {
     const row = add(parent, 'tr');
     row.setAttribute('role', 'row');
     for (const [title, format] of columns) {
-      const cell = add(row, name, format && 'number', title);
+      const cell = add(row, name, format ? 'number' : 'label', title);
       cell.setAttribute('role', role);
       cell.dataset.title = title;
     }
@@ -411,8 +472,8 @@ function fill(table, columns, rows) {
     const row = body.rows[index] ?? addRow(body, 'td', 'cell');
     columns.forEach(([, format], column) => {
       const [cell, value] = [row.cells[column], values[column]];
-      setText(cell, format ? format(value).join(' ') : value);
-      cell.classList.toggle('zero', value === 0);
+      setText(cell, format ? textOf(format, value) : value);
+      markFigure(cell, value);
       cell.classList.toggle('high', format === timeouts && value > 0);
     });
     return row;
@@ -429,8 +490,9 @@ function renderStatistics() {
   fill(byId('requests'), requestColumns, requests);
   byId('no-requests').hidden = requests.length > 0;
   for (const [id, title] of [['types', 'Type'], ['recipients', 'Recipient'], ['shards', 'Shard']]) {
-    const rows = statistics[id].map(([name, count, size, isSlow]) => [isSlow ? `${name} (slow serializer)` : name, count, size, isSlow]);
-    fill(byId(id), [[title], ['Per second', perSecond], ['Bytes', rate]], rows)
+    const rows = statistics[id].map(([name, count, size, isSlow, isPartial]) =>
+      [isSlow ? `${name} (slow serializer)` : name, count, isPartial && size === 0 ? null : { size, isPartial }, isSlow]);
+    fill(byId(id), [[title], ['Per second', perSecond], ['Bytes', byteRate]], rows)
       .forEach((row, index) => row.classList.toggle('blocked', rows[index][3]));
   }
   const sampled = sampledOneIn > 1 ? `; busy rows from a sample of 1 in up to ${sampledOneIn}` : '';
@@ -440,36 +502,81 @@ function renderStatistics() {
 
 // Page
 
-/** The node has judged and sorted its problems. Lines are kept, so that a click or a selection survives an update. */
-function renderHeadline(problems) {
-  const headline = byId('summary');
-  headline.className = problems[0][0];
-  [...headline.children].slice(problems.length).forEach(line => line.remove());
+/** Lines are kept, so that a click or a selection survives an update. */
+function renderProblems(list, problems) {
+  [...list.children].slice(problems.length).forEach(line => line.remove());
   problems.forEach(([level, text, link], index) => {
-    const line = headline.children[index] ?? add(headline, 'a');
+    const line = list.children[index] ?? add(list, 'a');
     line.className = level;
-    setText(line, text);
+    setSentence(line, text);
     if (link) {
-      line.href = link;
+      line.setAttribute('href', link);
     } else {
       line.removeAttribute('href');
     }
   });
 }
 
+function noticeOfSilence() {
+  const { age: seconds, refusal, isStarting } = connection;
+  if (isStarting) {
+    return ['', 'Connecting to the node …'];
+  }
+  const sentences = [
+    'No data from the node.',
+    seconds !== null && `These figures are ${age(seconds)} old.`,
+    refusal && `The server answers with ${refusal}.`,
+    'Trying again …',
+  ];
+  return ['bad', sentences.filter(sentence => sentence).join(' ')];
+}
+
+function allIsWell() {
+  const { connected, connectedPlain, hasOtherRemoting } = status;
+  const plain = connectedPlain ? `, ${connectedPlain} without ActorUdp` : '';
+  return ['good', `${connected} ${connected === 1 ? 'peer' : 'peers'} connected${hasOtherRemoting ? ' for channels' : plain}`];
+}
+
+let spoken = '';
+
+/** The only place that sets the page's colour. The node has judged and sorted its problems. */
+function renderHeadline() {
+  const isFresh = connection.isFresh && status !== null;
+  const lines = !isFresh ? [noticeOfSilence()] : status.problems.length ? status.problems : [allIsWell()];
+  const [[level]] = lines;
+  document.body.classList.toggle('stale', !isFresh);
+  byId('summary').className = level;
+  renderProblems(byId('summary'), lines);
+
+  const more = isFresh ? status.moreProblems : [];
+  byId('more').hidden = more.length === 0;
+  setText(byId('more').firstElementChild, `${more.length} more problems`);
+  renderProblems(byId('more').lastElementChild, more);
+
+  // A tab in the background only shows its title.
+  const state = !isFresh ? 'No data: ' : level === 'good' ? '' : 'Problems: ';
+  document.title = status ? `${state}${status.name} – ActorUdp` : 'ActorUdp';
+
+  // The numbers in a line change each second, and a screen reader would never finish.
+  const subjects = JSON.stringify(lines.map(([level, , link]) => [level, link]));
+  if (subjects !== spoken) {
+    spoken = subjects;
+    setText(byId('spoken'), lines.map(([, text]) => text).join(' '));
+  }
+}
+
 function render() {
-  if (!status) {
+  renderHeadline();
+  if (!status || document.hidden) {
     return;
   }
   selected = peers.get(selected?.address) ?? null;
-  const well = ['good', `${status.connected} ${status.connected === 1 ? 'peer' : 'peers'} connected`];
-  renderHeadline(status.problems.length ? status.problems : [well]);
   setText(byId('node'), status.name);
-  setText(byId('address'), status.address ?? 'ActorUdp has not started');
+  setText(byId('address'), status.address ?? '');
   setText(byId('uptime'), `up ${age(status.uptime)}`);
   setText(byId('tls'), status.tls ?? '');
   setText(byId('tls-problem'), status.tlsProblem ?? '');
-  document.title = `${status.name} – ActorUdp`;
+  byId('other-remoting').hidden = !(status.isRunning && status.hasOtherRemoting);
   renderStatistics();
   renderMembers();
   renderCharts();
@@ -485,46 +592,44 @@ function renderEvents(events) {
     const clock = date.toLocaleTimeString('en-GB');
     add(item, 'time', '', date.toDateString() === today ? clock : `${date.toLocaleDateString('en-GB', { day: 'numeric', month: 'short' })} ${clock}`).dateTime = time;
     const what = add(item, 'div');
-    add(what, 'p', 'text', count > 1 ? `${text} (${count} times)` : text);
+    setSentence(add(what, 'p', 'text'), count > 1 ? `${text} (${count} times)` : text);
     if (peer) {
-      add(what, 'bdi', 'peer', peer);
+      addWhole(what, 'peer', peer);
     }
     return item;
   }));
+  byId('events').hidden = events.length === 0;
   byId('no-events').hidden = events.length > 0;
 }
 
-function connect() {
-  const source = new EventSource('status');
-  source.addEventListener('history', event => {
-    // Also after an interruption. The node may have restarted meanwhile.
-    peers.clear();
-    all.points = [];
-    status = null;
-    JSON.parse(event.data).forEach(update);
-  });
-  source.addEventListener('peers', event => {
-    document.body.classList.remove('offline');
-    status = JSON.parse(event.data);
-    update(status);
-    if (!document.hidden) {
-      render();
+function onData(latest, history, events) {
+  if (history) {
+    // Also after an interruption. The node may have restarted meanwhile. The rows stay, so that the focus does.
+    for (const peer of [all, ...peers.values()]) {
+      Object.assign(peer, { points: [], totals: null });
     }
-  });
-  source.addEventListener('events', event => renderEvents(JSON.parse(event.data)));
-  source.addEventListener('error', () => {
-    document.body.classList.add('offline');
-    renderHeadline([['bad', 'No data from the node. Trying again …']]);
-
-    // The browser itself reconnects after network errors, but not if the server has refused the connection.
-    if (source.readyState === EventSource.CLOSED) {
-      setTimeout(connect, 5000);
-    }
-  });
+    history.forEach(update);
+  }
+  if (events) {
+    renderEvents(events);
+  }
+  status = latest;
+  update(status);
+  render();
 }
 
+const connection = new Connection({ onData, onSilence: renderHeadline });
 createCharts();
 createTable();
-byId('all').addEventListener('click', () => select(null));
-document.addEventListener('visibilitychange', render);
-connect();
+byId('all').addEventListener('click', () => {
+  select(null);
+  byId('figures').focus();
+});
+
+// Browsers delay the timers of a hidden tab.
+document.addEventListener('visibilitychange', () => {
+  connection.check();
+  render();
+});
+setInterval(() => connection.check(), 250);
+connection.check();
