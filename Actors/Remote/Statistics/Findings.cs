@@ -80,16 +80,33 @@ internal static class Findings
         let others = rows.Where(other => other.Type == row.Type && other.Node != row.Node
             && other is { Node: not MessageReport.ThisNode, TimesNow.Count: >= LeastAnswers }).ToArray()
         where others.Length > 0
-        let usual = others.Select(other => other.TimesNow.P50).Order().ElementAt(others.Length / 2)
+        let typical = others.OrderBy(other => other.TimesNow.P50).ElementAt(others.Length / 2)
+        let usual = typical.TimesNow.P50
         where row.TimesNow.P50 >= Math.Max(SlowFactor * usual, usual + LeastDelay)
 
         // After a single pause, some of its answers are as fast as usual.
         where row.TimesNow.P10 >= SlowFactor / 2 * usual
+
+        // On a busy machine, a few slow answers in a row are chance. At a low rate, only the longer period has enough.
+        where IsProvenSlower(row.TimesNow, typical.TimesNow) || IsProvenSlower(row.RecentTimes, typical.RecentTimes)
         let factor = row.TimesNow.P50 / usual
         orderby factor descending
         let node = row.Node == MessageReport.ThisNode ? "This node" : row.Node
         select Problem.Note(NodeProblemKind.NodeSlow, $"{node} answers requests to {rows.Key} {factor:0} times more slowly than other nodes."))
         .FirstOrDefault();
+
+    // Whether there is a time that one node's answers exceed more often than the other's, beyond what chance explains.
+    private static bool IsProvenSlower(AnswerTimes slow, AnswerTimes other)
+    {
+        (double Time, double Above)[] ofSlow = [(slow.P10, 0.9), (slow.P50, 0.5)];
+        (double Time, double Above)[] ofOther = [(other.P50, 0.5), (other.P99, 0.01)];
+        return (
+            from high in ofSlow
+            from low in ofOther
+            where high.Time > low.Time
+            where new Share(high.Above * slow.Count, slow.Count).AtLeast > new Share(low.Above * other.Count, other.Count).AtMost
+            select high).Any();
+    }
 
     private static Problem Hot(HotEntity entity) =>
         OfEntity(entity.Name, $"gets {100 * entity.Share:0} % of the messages that this node passes to {entity.Type}.");

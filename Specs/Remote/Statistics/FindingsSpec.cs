@@ -59,6 +59,23 @@ public sealed class FindingsSpec
         Assert.Equal(Findings.In(new() { Requests = rows }), Findings.In(new() { Requests = [.. Enumerable.Reverse(rows)] }));
     }
 
+    [Theory]
+    [InlineData(5, 5, false)]
+    [InlineData(10, 10, false)]
+    [InlineData(5, 30, true)]
+    [InlineData(30, 30, true)]
+    public void A_node_is_only_slower_if_enough_answers_show_that(int now, int recent, bool isFound)
+    {
+        RequestFigures[] rows = [Row("a:1", 0.005), Row("b:1", 0.05)];
+        var counted = rows.Select(row => row with
+        {
+            TimesNow = row.TimesNow with { Count = now },
+            RecentTimes = row.TimesNow with { Count = recent },
+        });
+
+        Assert.Equal(isFound ? 1 : 0, Findings.In(new() { Requests = [.. counted] }).Length);
+    }
+
     [Fact]
     public void Each_failing_type_is_named() => Assert.Equal(
         [
