@@ -20,7 +20,7 @@ public sealed class StatusSpec
         var address = other.LocalAddress.HostAndPort;
 
         // The first round trip may only be measured after the handshake.
-        var row = await page.Peer(address, peer => (string?)peer[2] == "connected" && (long)peer[5]! > 0);
+        var row = await page.Peer(address, peer => (string?)peer[2] == "connected" && (long?)peer[5] > 0);
         Assert.Equal(("stock", "UDP"), ((string?)row[1], (string?)row[4]));
         Assert.All([row[5], row[6], row[8]], value => Assert.True((long)value! > 0, $"{row}"));
 
