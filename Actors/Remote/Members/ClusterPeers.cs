@@ -17,6 +17,9 @@ internal sealed class ClusterPeers(ILoggingAdapter log, RemotePeers peers, Quara
     // The members that have said that this node was removed.
     private readonly HashSet<UniqueAddress> _removedBy = [];
 
+    // The other members that have joined, and aren't removed.
+    private readonly HashSet<UniqueAddress> _added = [];
+
     public ITimerScheduler Timers { get; set; } = null!;
 
     protected override void PreStart()
@@ -41,13 +44,11 @@ internal sealed class ClusterPeers(ILoggingAdapter log, RemotePeers peers, Quara
                 OnRemovedBy(by);
                 break;
             case ClusterEvent.MemberRemoved removed:
-                if (AkkaAddresses.TryToPeer(removed.Member.Address, out var name))
-                    quarantines.Removed.Add(name, removed.Member.UniqueAddress.Uid);
-                if (peers.Find(removed.Member.Address) is { } peer)
-                    AkkaLink.Post(peer, (node, _) => node.OnMemberRemoved(peer, removed.Member.UniqueAddress.Uid));
+                OnRemoved(removed.Member.UniqueAddress);
                 break;
             case ClusterEvent.IMemberEvent { Member: { Status: MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up } member }
                 when !member.Address.Equals(_cluster.SelfAddress):
+                _added.Add(member.UniqueAddress);
                 AkkaLink.Post(peers.Of(member.Address), static (node, _) => node.ForgetRemoval());
                 break;
             case Tick:
@@ -63,6 +64,18 @@ internal sealed class ClusterPeers(ILoggingAdapter log, RemotePeers peers, Quara
                 }
                 break;
         }
+    }
+
+    private void OnRemoved(UniqueAddress member)
+    {
+        _added.Remove(member);
+        if (AkkaAddresses.TryToPeer(member.Address, out var name))
+            quarantines.Removed.Add(name, member.Uid);
+
+        // If one gossip replaces a member, Akka 1.5.75 publishes the successor first, and later versions the removal.
+        var hasSuccessor = _added.Any(other => other.Address.Equals(member.Address));
+        if (!hasSuccessor && peers.Find(member.Address) is { } peer)
+            AkkaLink.Post(peer, (node, _) => node.OnMemberRemoved(peer, member.Uid));
     }
 
     // A node that was paused would keep its entities until its own resolver has decided, although they already run elsewhere.
