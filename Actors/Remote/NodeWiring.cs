@@ -46,7 +46,7 @@ internal sealed class NodeWiring
         _akka = new(local, deadLetters);
         Events = new(local);
         Departed = new(local);
-        Passive = new(local, Events.OfTcp);
+        Passive = new(local, Events);
         Peers = new(local, Departed, deadLetters, _akka);
         Quarantines = new(local, Peers, _akka, Events);
         AkkaTls.Attach(local, peer => Peers.At(peer).FirstOrDefault()?.Address);
@@ -74,9 +74,11 @@ internal sealed class NodeWiring
         Statuses = new(local, Peers, Flows, Departed, Liveness, Cluster);
 
         // Receiving, and links.
-        _receiver = new(Refs, Flows, Peers.Turns, Encoder, Traces, TestLinks);
+        _receiver = new(Refs, Flows, Peers.Turns, Encoder, Events, Traces, TestLinks);
         var reports = new NodeReports(local, Events, Departed, Quarantines, Cluster, TestLinks);
-        Links = new(Refs, Peers, TurnEncoder, Flows, mover, _akka, Departed, Quarantines, Passive, reports, Ports, Cluster);
+        Links = new(
+            Refs, Peers, TurnEncoder, Flows, mover, _akka, Departed, Quarantines, Passive, reports, Ports, Events.Associations,
+            Cluster);
         _tcp = new(local, Links.Questions, Links.Socket);
 
         // What the transport and Akka call.

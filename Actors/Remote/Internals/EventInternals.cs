@@ -1,5 +1,7 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote.Internals;
 
@@ -23,13 +25,27 @@ internal static class EventInternals
 
         // ChosenTcpSpec checks them.
         AkkaEntry.Later($"an {Publisher} that only uses the event stream of its system"),
-        AkkaEntry.Later($"the remote address as the third argument of {Writer}"));
+        AkkaEntry.Later($"the accepted connection and both addresses as the first arguments of {Writer}"));
 
     public static bool IsManager(Props props) => props.Type.FullName == Manager;
 
-    /// <summary>The other system, if the actor has one of Akka's connections. Otherwise null.</summary>
-    public static Address? PeerOf(Props props) =>
-        props.Type.FullName == Writer && props.Arguments is [_, _, Address remote, ..] ? remote : null;
+    /// <summary>Null unless the actor has one of Akka's connections, or dials it.</summary>
+    public static (Address Local, Address Remote, bool IsInbound)? ConnectionOf(Props props) =>
+        props.Type.FullName == Writer && props.Arguments is [var accepted, Address local, Address remote, ..]
+            ? (local, remote, accepted is not null)
+            : null;
+
+    /// <summary>
+    /// Creates a <see cref="ThisActorSystemQuarantinedEvent"/>. From Akka 1.5.76 on, it has the UID of the other system, without
+    /// which the split-brain resolver ignores it. Specs pass a type with the constructors of that version.
+    /// </summary>
+    public static T QuarantinedBy<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(
+        Address local, Address remote, AkkaUid uid)
+    {
+        if (typeof(T).GetConstructor([typeof(Address), typeof(Address), typeof(int?)]) is { } withUid)
+            return (T)withUid.Invoke([local, remote, uid.IsKnown ? uid.Value : null]);
+        return (T)Activator.CreateInstance(typeof(T), local, remote)!;
+    }
 
     /// <summary>Lets the manager, or the actor of a connection, publish its events on another stream.</summary>
     public static Props Divert(Props props, EventStream stream)

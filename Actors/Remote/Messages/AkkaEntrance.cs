@@ -79,9 +79,10 @@ internal sealed class AkkaEntrance : RemoteTransport
             return;
         }
         Sender.Statistics?.OnSending(message, sender, to);
-        if (Traces is not null && message is not ISystemMessage)
-            sender = Traces.AddTo(sender, message);
-        SendUnfiltered(message, sender, to);
+        var traced = Traces is not null && message is not ISystemMessage ? Traces.AddTo(sender, message) : sender;
+        SendUnfiltered(message, traced, to);
+        if (FailedDials.IsLookup(message, sender))
+            FollowLookup(sender!, to);
     }
 
     /// <summary>Sends a message that the <see cref="ISendFilter"/> has let pass.</summary>
@@ -94,4 +95,7 @@ internal sealed class AkkaEntrance : RemoteTransport
         else
             Sender.Send(message, sender, recipient);
     }
+
+    private void FollowLookup(IActorRef caller, UdpActorRef to) =>
+        AkkaLink.Post(Ways.PeerOf(to), (node, now) => node.OnLookup(caller, to.Path.Address, now));
 }

@@ -60,7 +60,7 @@ internal sealed class NodeLifecycle(
                 events.EndQuarantine();
                 break;
             case AssociationEvent happened:
-                // The event may also be about a connection of this transport.
+                // Only Akka's own events are about its TCP connections.
                 if (!events.IsOwn(happened))
                     OnAssociation(happened);
                 break;
@@ -147,6 +147,7 @@ internal sealed class NodeLifecycle(
                 ? "The transport took too long to close its connections, or to publish its last events."
                 : "The transport's last events, log lines and dead letters aren't published yet. Check whether a subscriber blocks.");
         }
+        core.Services.Losses.ReportLeft(TransportLog.Of(local.System));
         return Done.Instance;
 
         bool HasPath(OutboundLink link) => hasTcp || !link.UsesTcp;

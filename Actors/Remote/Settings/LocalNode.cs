@@ -148,11 +148,6 @@ internal sealed class LocalNode
         HasTcp = RemoteDefaults.IsTcp(Config.GetConfig(Section));
     }
 
-    /// <summary>Whether a connection to a system exists, and doesn't need TCP. Any thread.</summary>
-    public bool SendsOverUdp(Address system) =>
-        HasTransport && AkkaAddresses.TryToPeer(system, out var peer)
-        && Outbound.Find(peer) is { UsesTcp: false, Connection.State: OutboundState.Established };
-
     /// <summary>Whether a connection to or from a system has just got a datagram, and doesn't need TCP. Any thread.</summary>
     public bool HearsOverUdp(Address system)
     {

@@ -48,12 +48,9 @@ internal sealed class TestLink(
             Volatile.Write(ref _gatedUntil, local.Clock.Now.Value + local.Patience.Gate);
         Outbound.DropWaiting();
         Inbound.DropWaiting();
-        foreach (var peer in peers.At(name))
-        {
-            if (reason == DisassociateInfo.Quarantined)
-                events.Publish(new ThisActorSystemQuarantinedEvent(local.DefaultAddress, peer.Address));
-            events.Announce(peer, isAssociated: false);
-        }
+        if (reason == DisassociateInfo.Quarantined)
+            Array.ForEach(peers.At(name), peer => events.OnQuarantinedBy(peer.Address, AkkaUid.In(peer.Snapshot.Terms.Uid)));
+        events.Associations.Pretend(name, isAssociated: false);
         Change(() => _isAssociated = false);
     }
 
@@ -118,8 +115,7 @@ internal sealed class TestLink(
             return;
         _isAssociated = true;
         Volatile.Write(ref _gatedUntil, long.MinValue);
-        foreach (var peer in peers.At(name).Where(peer => peer.Snapshot.IsConnected))
-            events.Announce(peer, isAssociated: true);
+        events.Associations.Pretend(name, isAssociated: true);
     }
 
     /// <summary>The bytes that DotNetty would send, so that a throttle takes as long with each format.</summary>

@@ -66,6 +66,19 @@ internal sealed class EventQueue : LoggingBus, IThreadPoolWorkItem
         published.Task.Wait(timeout);
     }
 
+    /// <summary>Calls subscribers on this thread, and logs what they throw.</summary>
+    public void Guard(Action action)
+    {
+        try
+        {
+            action();
+        }
+        catch (Exception e)
+        {
+            ReportFailure(e);
+        }
+    }
+
     /// <summary>Returns a logger whose lines take this queue.</summary>
     /// <param name="logger">The logger with the same source.</param>
     public ILoggingAdapter Wrap(ILoggingAdapter logger)
@@ -93,14 +106,7 @@ internal sealed class EventQueue : LoggingBus, IThreadPoolWorkItem
         {
             if (next.IsCounted)
                 Interlocked.Decrement(ref _count);
-            try
-            {
-                next.Action();
-            }
-            catch (Exception e)
-            {
-                ReportFailure(e);
-            }
+            Guard(next.Action);
         }
     }
 

@@ -41,6 +41,9 @@ internal ref struct MessageWriter
     /// <inheritdoc cref="OutboundMessage.Revision"/>
     public long Revision { get; set; }
 
+    /// <inheritdoc cref="OutboundMessage.IsOverhead"/>
+    public bool IsOverhead { get; init; }
+
     /// <summary>Whether the message is for the connection that exists now.</summary>
     public readonly bool IsConnected => Epoch != 0 && Connection.Terms.Epoch == Epoch;
 
@@ -73,5 +76,6 @@ internal ref struct MessageWriter
         OwnedBody = owned,
         Epoch = Epoch,
         Revision = Revision,
+        IsOverhead = IsOverhead,
     });
 }

@@ -71,7 +71,7 @@ internal readonly record struct ConnectionEvent
     /// <summary>Why the TLS handshake failed.</summary>
     public SecureExchangeFailure? TlsFailure { get; init; }
 
-    /// <summary>The number of messages.</summary>
+    /// <summary>The number of messages, without <see cref="OutboundMessage.IsOverhead"/>. So it may be 0.</summary>
     public long Count { get; init; }
 
     /// <summary>The size of these messages in bytes.</summary>

@@ -14,13 +14,13 @@ internal sealed partial class OutboundConnection
     private long _waitingSince = Deadline.Never;
 
     // Lost with the last connection. The reason is known when the peer has answered the next dial.
-    private (long Messages, long Bytes) _unreported;
+    private Dropped _unreported;
 
     private bool _isRefusalReported;
 
     // Whether the peer's process had ended before these messages were sent, or the same one has lost its connection.
     private bool _isUnread;
-    private readonly List<(int Lane, byte[] Message)> _unread = [];
+    private readonly DroppedCopies _unread = new();
 
     // Equal Rejects in a row raise one event.
     private ConnectionEvent _lastReject;
@@ -143,7 +143,7 @@ internal sealed partial class OutboundConnection
         var previous = RemoteUid;
         _terms = new(Epoch: 0, terms.Uid, terms.Features);
         var isRestart = previous != 0 && previous != terms.Uid;
-        if (isRestart && _unread.Count > 0)
+        if (isRestart && _unread.Messages.Count > 0)
             GiveBackUnread();
         ReportLostConnection(isRestart ? UndeliveredReason.PeerRestarted : UndeliveredReason.ConnectionForgotten);
         Report(_lanes.LimitMessageSize(_peerMaximumMessage), UndeliveredReason.TooLarge);
@@ -300,14 +300,14 @@ internal sealed partial class OutboundConnection
 
     private void GiveBackUnread()
     {
-        var (messages, bytes) = (_unreported.Messages - _unread.Count, _unreported.Bytes - _unread.Sum(unread => unread.Message.Length));
-        TakesBack!(_unread);
-        _unreported = (messages + _unread.Count, bytes + _unread.Sum(unread => unread.Message.Length));
+        _unreported -= _unread.Total;
+        TakesBack!(_unread.Messages);
+        _unreported += _unread.Total;
     }
 
     private void ReportDropped(UndeliveredReason reason) => Report(_lanes.DropAll(), reason);
 
-    private void Report((long Messages, long Bytes) dropped, UndeliveredReason reason)
+    private void Report(Dropped dropped, UndeliveredReason reason)
     {
         if (dropped.Messages == 0)
             return;
@@ -315,8 +315,8 @@ internal sealed partial class OutboundConnection
         _events.Enqueue(new ConnectionEvent
         {
             Kind = ConnectionEventKind.Undelivered,
-            Count = dropped.Messages,
-            Bytes = dropped.Bytes,
+            Count = dropped.Messages - dropped.OverheadMessages,
+            Bytes = dropped.Bytes - dropped.OverheadBytes,
             Undelivered = reason,
         });
     }

@@ -209,7 +209,8 @@ internal sealed partial class OutboundConnection
             return SendResult.NotConnected;
         if (isUnreliable && (long)message.Head.Length + body.Length + borrowed.Length > MaximumUnreliableMessage())
             return SendResult.TooLarge;
-        var result = LogOf(lane).Append(message.Head, body, borrowed, message.Epoch, out var crossedHighWatermark, message.Revision);
+        var result = LogOf(lane).Append(
+            message.Head, body, borrowed, message.Epoch, out var crossedHighWatermark, message.Revision, message.IsOverhead);
         if (result != SendResult.Accepted)
         {
             wake = result == SendResult.BackPressured && !isUnreliable && _watch.OnFull(lane);

@@ -29,6 +29,11 @@ internal readonly ref struct OutboundMessage
     /// </summary>
     public ulong Epoch { get; init; }
 
+    /// <summary>
+    /// Whether it isn't a message of the application, so that reports of losses leave it out. Such a message takes a lock.
+    /// </summary>
+    public bool IsOverhead { get; init; }
+
     /// <summary>The lane's <see cref="ByteLog.Revision"/> before the message was written; 0: it is valid in each one.</summary>
     public long Revision { get; init; }
 }

@@ -31,6 +31,9 @@ internal interface IPeerUse
     /// <summary>Whether the connection may be the peer's only way to this node, so that it must outlast an outage.</summary>
     bool IsOnlyWay => false;
 
+    /// <summary>Whether the application was told that the peer's process is there, and must be told of its end.</summary>
+    bool IsAssociated => false;
+
     /// <summary>Whether the application waits until the peer is connected.</summary>
     bool IsAwaited => false;
 }
@@ -49,6 +52,12 @@ internal sealed class PeerInterest(long idleTimeout, MonotonicNanos now)
     /// <summary>Decides whether somebody wants the peer.</summary>
     public Interest Poll(OutboundConnection connection, IPeerUse use, MonotonicNanos now)
     {
+        if (use.IsAssociated)
+        {
+            _usedAt = now.Value;
+            _disconnectedAt = long.MaxValue;
+            return Interest.Wanted;
+        }
         var isDrained = connection.IsDrained;
         if (use.IsRequested || use.CarriesAnswers || !isDrained || connection.State != OutboundState.Established)
             _usedAt = now.Value;

@@ -226,7 +226,7 @@ internal sealed class Dialer
     private HelloMessage NewHello(bool isInTls)
     {
         var isComplete = isInTls || !_usesTls;
-        return new HelloMessage
+        var hello = new HelloMessage
         {
             MinimumVersion = HandshakeFields.FirstVersion,
             MaximumVersion = HandshakeFields.FirstVersion,
@@ -249,6 +249,10 @@ internal sealed class Dialer
                 Features = _identity.Features,
             },
         };
+        if (!hello.Fields.IsPresent || _identity.System == _identity.NodeName)
+            return hello;
+        var named = hello with { Fields = hello.Fields with { System = _identity.EncodeNames().System } };
+        return named.Fits ? named : hello;
     }
 
     private void BeginVerification(long firstHello)

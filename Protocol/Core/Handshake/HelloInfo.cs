@@ -29,6 +29,9 @@ internal sealed record HelloInfo(
     /// <summary>The address that this node must have; empty: any.</summary>
     public string WantedAddress { get; init; } = "";
 
+    /// <summary>The dialer's actor system. A dialer only names it if that differs from its node name.</summary>
+    public string System { get => field is [_, ..] ? field : NodeName; init; } = "";
+
     /// <summary>The connection replaces earlier ones of the same process with this value; 0: the dialer doesn't say.</summary>
     public ulong Series { get; init; }
 

@@ -186,6 +186,7 @@ internal sealed class ListenerHandshake
         message.OrdinaryLanes)
     {
         WantedAddress = Encoding.UTF8.GetString(message.Fields.Address),
+        System = Encoding.UTF8.GetString(message.Fields.System),
         Series = message.Fields.Series,
         IsOverFlow = message.Fields.IsOverFlow,
         WantsTls = message.IsSecure,

@@ -41,6 +41,9 @@ internal sealed class ByteLog
     private readonly int _maximumMessage;
     private readonly QueueMemory _memory;
 
+    // Where the records of overhead end, and their payloads, in order. Guarded by the lock.
+    private readonly Queue<(long End, int Payload)> _overhead = new();
+
     // Free segments with their memory, guarded by the lock. Without them, each new segment would rent memory from the pool.
     private readonly Stack<LogSegment> _spares = new();
 
@@ -137,18 +140,20 @@ internal sealed class ByteLog
     /// <param name="epoch">The epoch that the message requires, or 0 for any.</param>
     /// <param name="crossedHighWatermark">Whether it raises the log to its high watermark.</param>
     /// <param name="revision">The revision that the message requires, or 0 for any.</param>
+    /// <param name="isOverhead">See <see cref="OutboundMessage.IsOverhead"/>.</param>
     /// <returns>Accepted, BackPressured, TooLarge, Closed or StaleEpoch.</returns>
     public SendResult Append(
         ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlyMemory<byte> borrowed, ulong epoch, out bool crossedHighWatermark,
-        long revision = 0)
+        long revision = 0, bool isOverhead = false)
     {
         var length = (long)head.Length + body.Length + borrowed.Length;
         crossedHighWatermark = false;
-        if (length <= SegmentState.MaximumSharedMessage && TryAppend(head, body, epoch, revision, out crossedHighWatermark) is { } appended)
+        var mayAvoidLock = length <= SegmentState.MaximumSharedMessage && !isOverhead;
+        if (mayAvoidLock && TryAppend(head, body, epoch, revision, out crossedHighWatermark) is { } appended)
             return appended;
         if (length > int.MaxValue)
             return SendResult.TooLarge;
-        var result = TryReserve((int)length, out var reservation, borrowed, epoch, revision);
+        var result = TryReserve((int)length, out var reservation, borrowed, epoch, revision, isOverhead);
         if (result == SendResult.Accepted)
         {
             reservation.Fill(head, body);
@@ -167,11 +172,13 @@ internal sealed class ByteLog
     /// </param>
     /// <param name="epoch">The epoch that the message requires, or 0 for any.</param>
     /// <param name="revision">The revision that the message requires, or 0 for any.</param>
+    /// <param name="isOverhead">See <see cref="OutboundMessage.IsOverhead"/>.</param>
     /// <returns>Accepted, BackPressured, TooLarge, Closed or StaleEpoch.</returns>
     public SendResult TryReserve(
-        int payload, out LogReservation reservation, ReadOnlyMemory<byte> borrowed = default, ulong epoch = 0, long revision = 0)
+        int payload, out LogReservation reservation, ReadOnlyMemory<byte> borrowed = default, ulong epoch = 0, long revision = 0,
+        bool isOverhead = false)
     {
-        var request = new LogRequest(payload, borrowed, epoch);
+        var request = new LogRequest(payload, borrowed, epoch) { IsOverhead = isOverhead };
         lock (_lock)
         {
             var check = IsOutdated(revision) ? SendResult.StaleEpoch : CheckConditions(request);
@@ -251,17 +258,20 @@ internal sealed class ByteLog
     }
 
     /// <summary>Copies the messages before an offset, unless a part of the first one is freed. Owner only.</summary>
-    public IEnumerable<byte[]> CopyMessages(long end)
+    public IEnumerable<(byte[] Message, bool IsOverhead)> CopyMessages(long end)
     {
         var at = _freed;
         if (!_cursor.IsAt(at))
             yield break;
+        HashSet<long> overhead;
+        lock (_lock)
+            overhead = [.. _overhead.Select(record => record.End)];
         while (at < Math.Min(end, FindReadableEnd(end)))
         {
             var message = new byte[RecordHeader.Read(_reader.Slice(at, RecordHeader.MaximumLength).Span, out var header)];
             Read(at + header, message);
             at += header + message.Length;
-            yield return message;
+            yield return (message, overhead.Contains(at));
         }
     }
 
@@ -306,17 +316,17 @@ internal sealed class ByteLog
     }
 
     /// <summary>Drops all accepted messages, including uncommitted ones, and ends the epoch. Owner only.</summary>
-    /// <returns>The number of unacknowledged messages and their size in bytes.</returns>
-    public (long Messages, long Bytes) DropAll() => Drop(EndEpoch());
+    public Dropped DropAll() => Drop(EndEpoch());
 
     /// <summary>Drops all messages before a position that <see cref="EndEpoch"/> has returned. Owner only.</summary>
-    /// <returns>The number of unacknowledged messages and their size in bytes.</returns>
-    public (long Messages, long Bytes) Drop(in LogPosition end)
+    public Dropped Drop(in LogPosition end)
     {
         lock (_lock)
         {
             var messages = end.Records - _cursor.PassedMessages;
             var bytes = end.Payload - _cursor.PassedPayload;
+            TakeOverhead(_freed);
+            var overhead = TakeOverhead(end.Offset);
             _cursor.SkipTo(end);
             Volatile.Write(ref _freed, end.Offset);
             FindReadableEnd(long.MaxValue);
@@ -324,7 +334,7 @@ internal sealed class ByteLog
             // Segments with uncommitted records remain, but their content is not read any more.
             for (var segment = _reader.Head; segment is not null && segment.Start < end.Offset; segment = segment.Next)
                 segment.ReleaseBorrowed();
-            return (messages, bytes);
+            return new(messages, bytes, overhead.Messages, overhead.Bytes);
         }
     }
 
@@ -372,6 +382,8 @@ internal sealed class ByteLog
             while (_spares.TryPop(out var spare))
                 spare.ReleaseMemory();
             _unused = 0;
+            _overhead.Clear();
+            _overhead.TrimExcess();
         }
     }
 
@@ -436,6 +448,7 @@ internal sealed class ByteLog
                 // Other producers may reserve space until the segment is closed. Their records come first.
                 _tail.Close();
                 AddSegment(request);
+                NoteOverhead(request, _tail.Start);
                 reservation = request.ReserveIn(_tail, 0, CrossesHighWatermark(queued, request.Size));
                 return SendResult.Accepted;
             }
@@ -448,9 +461,30 @@ internal sealed class ByteLog
             _tail.RaiseLargestMessage(request.Payload);
             if (!_tail.TryExchange(state, state.With(request.Size, request.Header)))
                 continue;
+            NoteOverhead(request, _tail.Start + state.Used);
             reservation = request.ReserveIn(_tail, state.Used, CrossesHighWatermark(queued, request.Size));
             return SendResult.Accepted;
         }
+    }
+
+    private void NoteOverhead(scoped in LogRequest request, long start)
+    {
+        if (!request.IsOverhead)
+            return;
+        TakeOverhead(Volatile.Read(ref _freed));
+        _overhead.Enqueue((start + request.Size, request.Payload));
+    }
+
+    /// <summary>Forgets the records of overhead that end up to an offset, and counts them.</summary>
+    private (long Messages, long Bytes) TakeOverhead(long end)
+    {
+        long messages = 0, bytes = 0;
+        while (_overhead.TryPeek(out var first) && first.End <= end)
+        {
+            messages++;
+            bytes += _overhead.Dequeue().Payload;
+        }
+        return (messages, bytes);
     }
 
     /// <summary>Adds a segment for a message after the last one, which must be closed.</summary>

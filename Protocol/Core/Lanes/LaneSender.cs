@@ -117,11 +117,14 @@ internal sealed class LaneSender(int lane, ByteLog log)
 
     /// <summary>Drops all accepted messages except held ones, and ends the epoch.</summary>
     /// <param name="copies">Receives copies of them; null: no copies are needed.</param>
-    /// <returns>The number of unacknowledged messages and their size in bytes.</returns>
-    public (long Messages, long Bytes) DropSent(List<(int Lane, byte[] Message)>? copies)
+    public Dropped DropSent(DroppedCopies? copies)
     {
         var end = _held ?? log.EndEpoch();
-        copies?.AddRange(log.CopyMessages(end.Offset).Select(message => (lane, message)));
+        if (copies is not null)
+        {
+            foreach (var (message, isOverhead) in log.CopyMessages(end.Offset))
+                copies.Add(lane, message, isOverhead);
+        }
         return log.Drop(end);
     }
 

@@ -12,6 +12,9 @@ internal readonly struct LogRequest(int payload, ReadOnlyMemory<byte> borrowed, 
     /// <summary>The required epoch, or 0 for any.</summary>
     public ulong Epoch { get; } = epoch;
 
+    /// <inheritdoc cref="OutboundMessage.IsOverhead"/>
+    public bool IsOverhead { get; init; }
+
     /// <summary>The size of the record header.</summary>
     public int Header { get; } = RecordHeader.LengthFor(payload);
 

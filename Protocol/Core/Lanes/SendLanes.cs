@@ -220,13 +220,11 @@ internal sealed class SendLanes : IRecoverySink
     }
 
     /// <summary>Drops all accepted reliable messages.</summary>
-    /// <returns>The number of unacknowledged messages and their size in bytes.</returns>
-    public (long Messages, long Bytes) DropAll() => Sum(stream => stream.Log.DropAll());
+    public Dropped DropAll() => Sum(stream => stream.Log.DropAll());
 
     /// <summary>Drops all accepted reliable messages except held ones.</summary>
     /// <param name="copies">Receives copies of them unless there are too many; null: no copies are needed.</param>
-    /// <returns>The number of unacknowledged messages and their size in bytes.</returns>
-    public (long Messages, long Bytes) DropSent(List<(int Lane, byte[] Message)>? copies)
+    public Dropped DropSent(DroppedCopies? copies)
     {
         if (copies is not null && Logs.Sum(log => log.QueuedBytes) > MaximumCopied)
             copies = null;
@@ -237,20 +235,8 @@ internal sealed class SendLanes : IRecoverySink
     /// Limits the size of messages to the peer's maximum. If a larger one is already queued, all messages of its lane are
     /// dropped, because later messages may depend on it.
     /// </summary>
-    /// <returns>The number of dropped messages and their size in bytes.</returns>
-    public (long Messages, long Bytes) LimitMessageSize(int maximum)
-    {
-        long messages = 0, bytes = 0;
-        foreach (var stream in _streams)
-        {
-            if (!stream.Log.LimitMessageSize(maximum))
-                continue;
-            var (count, size) = stream.Log.DropAll();
-            messages += count;
-            bytes += size;
-        }
-        return (messages, bytes);
-    }
+    public Dropped LimitMessageSize(int maximum) =>
+        Sum(stream => stream.Log.LimitMessageSize(maximum) ? stream.Log.DropAll() : default);
 
     /// <summary>
     /// Fills a datagram in the order of <see cref="PriorityScheduler"/>. Unreliable messages precede the lanes.
@@ -310,17 +296,8 @@ internal sealed class SendLanes : IRecoverySink
 
     private LaneSender Ordinary(int lane) => _streams[LaneIds.FirstOrdinary + lane];
 
-    private (long Messages, long Bytes) Sum(Func<LaneSender, (long Messages, long Bytes)> drop)
-    {
-        long messages = 0, bytes = 0;
-        foreach (var stream in _streams)
-        {
-            var (count, size) = drop(stream);
-            messages += count;
-            bytes += size;
-        }
-        return (messages, bytes);
-    }
+    private Dropped Sum(Func<LaneSender, Dropped> drop) =>
+        _streams.Aggregate(default(Dropped), (sum, stream) => sum + drop(stream));
 
     private static int WriteAll(LaneSender stream, ref DatagramWriter writer, ref SentPacket packet)
     {

@@ -14,7 +14,7 @@ internal enum HandshakeField : byte
     /// <summary>Empty, in a Hello. The connection uses a flow that the listener has opened.</summary>
     OverFlow = 3,
 
-    /// <summary>Text, in a Retry or Welcome. The listener's actor system, if it takes Akka's messages.</summary>
+    /// <summary>Text. The writer's actor system, if it takes Akka's messages.</summary>
     System = 4,
 
     /// <summary>u32, in a Hello or Welcome. The writer's <see cref="Wire.Features.Further"/> features.</summary>
@@ -30,7 +30,7 @@ internal readonly ref struct HandshakeFields
     /// <summary>The first version with these fields, and the highest one that this implementation supports.</summary>
     public const byte FirstVersion = 2;
 
-    /// <summary>The longest cookie of a Retry with fields. With it, every Hello fits into 1,200 bytes.</summary>
+    /// <summary>The longest cookie of a Retry with fields. With it, every Hello without a system fits into 1,200 bytes.</summary>
     public const int MaximumCookie = 64;
 
     private const int FieldHeader = 2;

@@ -62,6 +62,17 @@ internal readonly ref struct HelloMessage
     /// <summary>The fields of later versions.</summary>
     public HandshakeFields Fields { get; init; }
 
+    /// <summary>Whether it has room in a datagram. Only several names of the greatest length exceed that.</summary>
+    public bool Fits
+    {
+        get
+        {
+            var texts = Cookie.Length + ClusterId.Length + NodeName.Length + AdvertisedAddress.Length;
+            var body = CookieOffset + (4 * sizeof(byte)) + texts + sizeof(uint) + Fields.Length;
+            return PacketHeader.Size + body + Datagram.TrailerSize <= Datagram.HelloMinimumSize;
+        }
+    }
+
     /// <summary>Reads a body. Any bytes are allowed.</summary>
     /// <param name="body">The bytes between header and trailer.</param>
     /// <param name="message">The message, or the default value if the verdict is not <see cref="Verdict.Ok"/>.</param>

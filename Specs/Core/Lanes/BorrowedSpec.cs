@@ -44,7 +44,7 @@ public class BorrowedSpec
     {
         var first = BorrowNew();
         var second = BorrowNew();
-        Assert.Equal((2, 2 * (Length + 2)), _log.DropAll());
+        Assert.Equal(new(2, 2 * (Length + 2), 0, 0), _log.DropAll());
         Assert.False(IsReferenced(first));
         Assert.False(IsReferenced(second));
     }

@@ -42,6 +42,24 @@ public class ByteLogSpec
         Assert.Equal(22, log.ReadableEnd);
     }
 
+    [Theory]
+    [InlineData(100)]
+    [InlineData(100_000)]
+    public void Unacknowledged_overhead_is_counted_apart(int size)
+    {
+        var log = new ByteLog(10_000_000, 0.75);
+        for (var i = 0; i < 10; i++)
+            log.Append(new byte[size], default, default, epoch: 0, out _, isOverhead: i % 2 == 0);
+        var record = log.ReadableEnd / 10;
+
+        log.Free(3 * record);
+        Assert.Equal([false, true, false], log.CopyMessages(6 * record).Select(copy => copy.IsOverhead));
+        log.Free((4 * record) + 1);
+
+        Assert.Equal(new(6, 6 * size, 3, 3 * size), log.DropAll());
+        Assert.Equal(default, log.DropAll());
+    }
+
     [Fact]
     public void Dropped_messages_include_the_one_that_is_partially_acknowledged()
     {
@@ -50,7 +68,7 @@ public class ByteLogSpec
             Append(log, new byte[100]);
         log.Free(3 * 102 + 50);
         Assert.Equal(3, log.AcknowledgedMessages);
-        Assert.Equal((7, 700), log.DropAll());
+        Assert.Equal(new(7, 700, 0, 0), log.DropAll());
         Assert.True(log.IsEmpty);
         Append(log, new byte[100]);
         log.Free(log.ReadableEnd);
@@ -67,7 +85,7 @@ public class ByteLogSpec
             Append(log, [i, .. new byte[99]]);
         log.Free(acknowledged);
 
-        Assert.Equal(Enumerable.Range(3, copied), log.CopyMessages(log.ReadableEnd).Select(message => (int)message[0]));
+        Assert.Equal(Enumerable.Range(3, copied), log.CopyMessages(log.ReadableEnd).Select(copy => (int)copy.Message[0]));
     }
 
     [Fact]
@@ -75,7 +93,7 @@ public class ByteLogSpec
     {
         var log = new ByteLog(100_000, 0.75);
         log.TryReserve(100, out var pending);
-        Assert.Equal((1, 100), log.DropAll());
+        Assert.Equal(new(1, 100, 0, 0), log.DropAll());
         pending.Fill(new byte[100], default);
         pending.Commit();
         Assert.Equal(log.Start, log.ReadableEnd);

@@ -118,7 +118,7 @@ public class ConcurrentLogSpec
         {
             // Free the bytes that were read, so that they aren't also counted as dropped.
             log.Free(_position);
-            var (messages, bytes) = log.DropAll();
+            var (messages, bytes, _, _) = log.DropAll();
             Dropped += messages;
             DroppedBytes += bytes;
             _position = _freed = log.Start;

@@ -106,12 +106,13 @@ public sealed class PathSettingSpec : TwoPathsSpec
         proxy.Stop();
         var a = Start("a", Tcp + "akka.remote { retry-gate-closed-for = 10 m, dot-netty.tcp.connection-timeout = 10 m }");
         var (events, old) = (a.Subscribe(typeof(AssociatedEvent)), Address.Parse($"akka.tcp://old@127.0.0.1:{proxy.Port}"));
+        NodeWiring.Of(a.System)!.Events.OfTcp.Subscribe(events);
         a.Echo("echo");
         a.Provider.ResolveActorRef($"{old}/user").Tell("waits");
         var next = Start("next", Tcp + proxy.Settings);
         var echo = next.Provider.ResolveActorRef($"{a.Address}/user/echo");
         var first = echo.Ask<int>(0, _timeout);
-        await events.ExpectMsgAsync<AssociatedEvent>(_timeout);
+        await events.FishForMessageAsync(happened => happened is AssociatedEvent, _timeout);
 
         proxy.Start();
 
@@ -121,7 +122,8 @@ public sealed class PathSettingSpec : TwoPathsSpec
         var remoting = NodeWiring.Of(a.System)!;
         while (events.HasMessages)
         {
-            var happened = await events.ExpectMsgAsync<AssociatedEvent>(_timeout);
+            if (await events.ExpectMsgAsync<AssociationEvent>(_timeout) is not AssociatedEvent happened)
+                continue;
             Assert.True(remoting.Events.IsOwn(happened) || !old.Equals(happened.RemoteAddress), "Akka has dialed the old name.");
         }
     }

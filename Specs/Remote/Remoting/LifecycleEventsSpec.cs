@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using ActorUdp.Remote;
+using ActorUdp.Remote.Internals;
 
 namespace ActorUdp.Specs.Remote;
 
@@ -52,5 +53,40 @@ public sealed class LifecycleEventsSpec : NodesSpec
 
         await events.FishForMessageAsync(happened => happened is QuarantinedEvent, _timeout);
         await events.ExpectMsgAsync<DisassociatedEvent>(_timeout);
+    }
+
+    [Fact]
+    public async Task A_client_that_only_sends_is_announced_before_its_first_message_and_after_its_last()
+    {
+        RemoteNode server = Start("server", Remoting.Udp), client = Start("client", Remoting.Udp);
+        var seen = server.Subscribe(typeof(AssociationEvent));
+
+        client.Provider.ResolveActorRef(seen.Ref.Path.ToSerializationFormatWithAddress(server.Address)).Tell("reading");
+
+        var began = await seen.ExpectMsgAsync<AssociatedEvent>(_timeout);
+        Assert.Equal((client.Address, true), (began.RemoteAddress, began.IsInbound));
+        await seen.ExpectMsgAsync("reading", _timeout);
+        await client.DisposeAsync();
+        await seen.ExpectMsgAsync<DisassociatedEvent>(_timeout);
+    }
+
+    [Theory]
+    [InlineData(7, 7)]
+    [InlineData(0, null)]
+    public void The_news_of_a_quarantine_has_the_UID_if_Akka_has_room_for_it(int uid, int? expected)
+    {
+        Address local = Address.Parse("akka.tcp://a@a:1"), remote = Address.Parse("akka.tcp://b@b:2");
+
+        Assert.Equal(new(local, remote, expected), EventInternals.QuarantinedBy<EventOf1576>(local, remote, uid));
+        Assert.Equal(remote, EventInternals.QuarantinedBy<ThisActorSystemQuarantinedEvent>(local, remote, uid).RemoteAddress);
+    }
+
+    /// <summary>Has the constructors that <see cref="ThisActorSystemQuarantinedEvent"/> has from Akka 1.5.76 on.</summary>
+    private sealed record EventOf1576(Address Local, Address Remote, int? Uid)
+    {
+        public EventOf1576(Address local, Address remote)
+            : this(local, remote, null)
+        {
+        }
     }
 }

@@ -10,7 +10,8 @@ namespace ActorUdp.Remote.Messages;
 /// </summary>
 internal sealed class AkkaLink(
     OutboundLink link, LinkFlows flows, RemoteRefs refs, RemotePeers peers, TurnEncoder encoder, DepartedNodes departed,
-    Quarantines quarantines, PassiveConnections passive, Lifetimes lifetimes, NodeReports reports, IMembers? members)
+    Quarantines quarantines, PassiveConnections passive, Lifetimes lifetimes, NodeReports reports, LinkTies ties,
+    FailedDials dials, IMembers? members)
     : LinkPeers(link), IAkkaLink
 {
     private readonly LocalNode _local = refs.Local;
@@ -48,12 +49,18 @@ internal sealed class AkkaLink(
             if (Link.CarriesAnswers || Link.Connection.IsFlowStuck)
                 return true;
 
+            // The process must not be given up, or count as ended, only because UDP fails.
+            if (ties.Exist && Link.Connection.State == OutboundState.Suspended)
+                return true;
+
             // TCP is tried before a flow is taken, because that may have the same fault as the address.
             return flows.HasKnownFlow;
         }
     }
 
     public bool IsExpected => IsSearching || Array.Exists(Peers, IsNeeded);
+
+    public bool IsAssociated => ties.Exist;
 
     public bool IsUsed => Peers is [_, ..];
 
@@ -110,7 +117,7 @@ internal sealed class AkkaLink(
             return;
         _plain = system;
         Link.DialLimits.OnResting();
-        reports.OnTransportMissing(Peers, system);
+        reports.OnTransportMissing(system);
     }
 
     /// <summary>The node sends messages over this transport, so it has ActorUdp.</summary>
@@ -145,6 +152,9 @@ internal sealed class AkkaLink(
             Link.Connection.Verify(now, ulong.MaxValue);
     }
 
+    /// <inheritdoc cref="FailedDials.OnLookup"/>
+    public void OnLookup(IActorRef caller, Address node, MonotonicNanos now) => dials.OnLookup(caller, node, now);
+
     /// <summary>A connection over TCP that began at some time has failed.</summary>
     public void OnTcpFailed(MonotonicNanos began) => Array.ForEach(Peers, peer => peer.AbsenceTimes.OnTcp = began.Value);
 
@@ -152,8 +162,7 @@ internal sealed class AkkaLink(
     public void OnGated(MonotonicNanos at) => Array.ForEach(Peers, peer => peer.AbsenceTimes.Gated = at.Value);
 
     /// <summary>Makes dead letters of the waiting messages of all peers.</summary>
-    /// <returns>The number of messages, without system messages.</returns>
-    public int GiveUp(Rejection why) => Peers.Sum(peer => GiveUp(peer, why, includesSystem: true));
+    public void GiveUp(Rejection why) => Array.ForEach(Peers, peer => GiveUp(peer, why, includesSystem: true));
 
     void IAkkaLink.Collect(MonotonicNanos now)
     {
@@ -163,7 +172,10 @@ internal sealed class AkkaLink(
         foreach (var peer in Peers)
         {
             peer.OverflowQueue.TakePrepared();
-            if (peer.OverflowQueue.Collect(now) is not { } since || Link.Route.IsConnected)
+            if (peer.OverflowQueue.Collect(now) is not { } since)
+                continue;
+            dials.OnMessageWaits(since);
+            if (Link.Route.IsConnected)
                 continue;
             peer.Snapshot = peer.Snapshot with { WaitedAt = since };
             Link.Route.OnMessageWaits(new(since));
@@ -179,9 +191,10 @@ internal sealed class AkkaLink(
         Observer?.OnTurn(Link, now);
         ReportSilence(now);
 
-        // 2. If the address doesn't answer, look for a flow that the node has opened.
+        // 2. If the address doesn't answer, look for a flow that the node has opened. Then decide about Akka's events.
         flows.OnTurn(work, IsUsed, now);
         var refusedAt = Link.RefusedAt;
+        TellApplication(refusedAt, work, now);
         var more = false;
         foreach (var peer in Peers)
         {
@@ -237,6 +250,8 @@ internal sealed class AkkaLink(
         }
         foreach (var peer in Peers)
             reports.OnEvent(peer, this, happened);
+        if (happened is { Kind: ConnectionEventKind.Undelivered, Count: > 0 } && Peers is [.., var named])
+            reports.OnUndelivered(named, this, happened);
 
         // The systems with earlier names no longer exist.
         if (happened.Kind == ConnectionEventKind.Restarted && Peers is [.. var earlier, var newest])
@@ -261,6 +276,7 @@ internal sealed class AkkaLink(
             : new(UnsentReason.NoAnswer, Link.Peer.IsUnadvertised ? "the connection of its process has ended" : refusal);
         Observer?.OnRemoved(Link);
         flows.OnRemoved();
+        ties.Release();
         foreach (var peer in Peers)
         {
             peer.Snapshot = peer.Snapshot with { State = RouteState.Asked, Terms = ConnectionTerms.None, EndPoint = null };
@@ -282,6 +298,40 @@ internal sealed class AkkaLink(
 
     private static bool IsNeeded(RemotePeer peer) =>
         peer.IsUsed || peer.StandIn is not null || peer.OverflowQueue.Watches is { IsEmpty: false };
+
+    private void TellApplication(MonotonicNanos? refusedAt, RouteWork work, MonotonicNanos now)
+    {
+        var allRefusedAt = refusedAt is { } last ? AllPortsRefusedAt(last, now) : null;
+        var hasNoConnection = Link.Connection.State is OutboundState.BackingOff or OutboundState.Idle;
+        if (Link.Route.Responds)
+            ties.OnAnswer(Peers, now);
+        else if (allRefusedAt is not null || Link.Events.HasShutDown || Link.Route.State == RouteState.Plain)
+            ties.OnEnded();
+        else if (hasNoConnection || IsRemovedMember || IsSilentAndClosed())
+            ties.Release();
+        dials.OnTurn(Peers, allRefusedAt, work.HasFlag(RouteWork.GiveUp), now);
+    }
+
+    // A link that shares the listener's socket never learns that a UDP port is closed.
+    private bool IsSilentAndClosed()
+    {
+        var isSilent = Link.Connection.State == OutboundState.Suspended && Link.Locator.SharesSocket;
+        return isSilent && Link.SecondPath.RefusedAt > Link.Dialing.AnsweredAt;
+    }
+
+    /// <summary>When each port at which the node could answer has last refused; null if one of them hasn't.</summary>
+    /// <param name="last">The last refusal of any port.</param>
+    /// <param name="now">The current time.</param>
+    private MonotonicNanos? AllPortsRefusedAt(MonotonicNanos last, MonotonicNanos now)
+    {
+        var usesUdp = Link.SecondPath.AllowsUdp && !Link.Dialing.NeedsTcp;
+        var triesTcp = _local.HasTcp && !(departed.PausedUntil(Link.Peer) > now.Value);
+        var overUdp = usesUdp ? Link.PortClosedAt : last;
+        if ((triesTcp ? Link.SecondPath.RefusedAt : last) is not { } overTcp)
+            return null;
+        var both = overUdp < overTcp ? overUdp : overTcp;
+        return Link.Dialing.AnsweredAt > both ? null : both;
+    }
 
     /// <returns>Whether more of them can be queued at once.</returns>
     private bool SendWaiting(RemotePeer peer, RouteWork work, MonotonicNanos now)
@@ -424,14 +474,13 @@ internal sealed class AkkaLink(
             Publish(peer);
     }
 
-    private int GiveUp(RemotePeer peer, Rejection why, bool includesSystem, long until = long.MaxValue)
+    private void GiveUp(RemotePeer peer, Rejection why, bool includesSystem, long until = long.MaxValue)
     {
         var queue = peer.OverflowQueue;
         var systemMessages = queue.SystemMessages;
-        var count = queue.GiveUp(why, includesSystem, until);
+        queue.GiveUp(why, includesSystem, until);
         if (queue.SystemMessages < systemMessages)
             quarantines.OnSystemMessageLost(Link.Peer, Uid);
-        return count;
     }
 
     private void QuarantineIfIncomplete()

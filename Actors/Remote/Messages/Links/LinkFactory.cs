@@ -8,7 +8,7 @@ namespace ActorUdp.Remote.Messages;
 internal sealed class LinkFactory(
     RemoteRefs refs, RemotePeers peers, TurnEncoder encoder, FlowTable flows, FlowMover mover, AkkaCalls akka,
     DepartedNodes departed, Quarantines quarantines, PassiveConnections passive, NodeReports reports, IPortChecker ports,
-    IMembers? members) : ILinkParts
+    Associations associations, IMembers? members) : ILinkParts
 {
     private readonly Lifetimes _lifetimes = new(refs.Local, ports);
     private readonly ReachedPorts _reached = new();
@@ -23,7 +23,10 @@ internal sealed class LinkFactory(
     public IAkkaLink NewAkkaLink(OutboundLink link)
     {
         var linkFlows = new LinkFlows(link, refs.Local, peers, flows, mover, passive, ports, members);
-        return new AkkaLink(link, linkFlows, refs, peers, encoder, departed, quarantines, passive, _lifetimes, reports, members);
+        var ties = new LinkTies(link, refs.Local, associations);
+        var dials = new FailedDials(link, refs.Local, associations, departed);
+        return new AkkaLink(
+            link, linkFlows, refs, peers, encoder, departed, quarantines, passive, _lifetimes, reports, ties, dials, members);
     }
 
     public SecondPath NewSecondPath(OutboundLink link) =>

@@ -5,7 +5,7 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// What the log and Akka's events say about peers. Nothing is repeated until it has changed. Only a peer's sender passes it.
+/// What the log says about peers. Nothing is repeated until it has changed. Only a peer's sender passes it.
 /// </summary>
 internal sealed class NodeReports(
     LocalNode local, LifecycleEvents events, DepartedNodes departed, Quarantines quarantines, IMembers? members, ITestLinks? testLinks)
@@ -30,7 +30,6 @@ internal sealed class NodeReports(
         peer.Reported.HasTlsFailed = false;
         peer.Reported.IsQuarantinedThere = false;
         peer.Snapshot = peer.Snapshot with { IsSilent = false, WaitedAt = PeerSnapshot.Never };
-        events.Announce(peer, isAssociated: true);
         if (usesUdp)
             local.Log.Info("Messages to {Node} use UDP.", peer.Address);
     }
@@ -48,11 +47,6 @@ internal sealed class NodeReports(
             case ConnectionEventKind.Unreachable when peer.Snapshot is { IsSilent: false, IsConnected: true } && node.IsAwaited:
                 peer.Snapshot = peer.Snapshot with { IsSilent = true };
                 local.Log.Warning(ReasonText.OfSilence(peer.Address.ToString(), local.Settings.GiveUpTimeout));
-                events.Announce(peer, isAssociated: false);
-                break;
-            case ConnectionEventKind.Unreachable or ConnectionEventKind.Restarted:
-            case ConnectionEventKind.ClosedByPeer or ConnectionEventKind.Closed:
-                events.Announce(peer, isAssociated: false);
                 break;
             case ConnectionEventKind.TlsFailed:
                 // The transport has logged it. It remains the reason until a connection exists.
@@ -63,14 +57,30 @@ internal sealed class NodeReports(
                     && (peer.Process is null || members?.Reserves(peer.Name) != true):
                 peer.Reported.IsQuarantinedThere = true;
                 if (testLinks?.Find(peer.Name) is { } link)
-                    link.Hear(QuarantineOf(peer));
+                    link.Hear(QuarantineOf(peer, happened.PeerUid));
                 else
-                    QuarantineOf(peer)();
-                break;
-            case ConnectionEventKind.Undelivered:
-                OnUndelivered(peer, node, happened);
+                    QuarantineOf(peer, happened.PeerUid)();
                 break;
         }
+    }
+
+    /// <summary>The connection has accepted messages of the application that the node hasn't confirmed.</summary>
+    public void OnUndelivered(RemotePeer peer, AkkaLink node, in ConnectionEvent happened)
+    {
+        var problem = happened.Undelivered == UndeliveredReason.Rejected && quarantines.IsBlocked(peer.Name, node.Uid)
+            ? $"{peer.Address} is quarantined"
+            : ReasonText.Of(happened.Undelivered, peer.Address.ToString());
+
+        // A node that shuts down in order has stopped the recipients before.
+        var isExpected = happened.Undelivered == UndeliveredReason.ClosedByPeer
+            && departed.HasLeft(LinkNameOf(peer), local.Patience.Gate);
+        var losses = local.Services.Losses;
+        if (isExpected)
+            losses.Report(LogLevel.DebugLevel, problem, happened.Count);
+        else if (local.IsShutDown)
+            losses.AddLeft(peer.Address.ToString(), happened.Count);
+        else
+            losses.Report(LogLevel.WarningLevel, problem, happened.Count);
     }
 
     /// <summary>The node doesn't respond over UDP, and has a wrong certificate over TCP.</summary>
@@ -104,12 +114,8 @@ internal sealed class NodeReports(
     }
 
     /// <summary>A system has answered that it doesn't have ActorUdp.</summary>
-    public void OnTransportMissing(RemotePeer[] names, Address system)
-    {
-        foreach (var name in names)
-            events.Announce(name, isAssociated: false);
+    public void OnTransportMissing(Address system) =>
         local.Log.Info("{Node} doesn't use ActorUdp. Messages to it use Akka.Remote.", system);
-    }
 
     /// <summary>Called in each turn.</summary>
     public void CheckThrottle(RemotePeer peer)
@@ -125,27 +131,9 @@ internal sealed class NodeReports(
     // The end of a client says nothing about others with its address.
     private static PeerAddress LinkNameOf(RemotePeer peer) => peer.Process?.Alias ?? peer.Name;
 
-    private Action QuarantineOf(RemotePeer peer) => () =>
-        events.Publish(new ThisActorSystemQuarantinedEvent(local.DefaultAddress, peer.Address));
+    private Action QuarantineOf(RemotePeer peer, ulong uid) => () => events.OnQuarantinedBy(peer.Address, AkkaUid.In(uid));
 
     private bool HasShutDown(RemotePeer peer, long within) => departed.HasLeft(LinkNameOf(peer), within)
         || (departed.Farewells.HasLeft(peer.Name, within)
             && peer.Snapshot.Link!.Waits.Unavailable is { Reason: UnavailableReason.Refused });
-
-    /// <summary>The connection accepted messages that the node hasn't confirmed.</summary>
-    private void OnUndelivered(RemotePeer peer, AkkaLink node, in ConnectionEvent happened)
-    {
-        // When this node ends, no other line counts those that wait.
-        var count = happened.Count + (local.IsShutDown ? node.GiveUp(Rejection.ShuttingDown) : 0);
-        var problem = happened.Undelivered == UndeliveredReason.Rejected && quarantines.IsBlocked(peer.Name, node.Uid)
-            ? $"{peer.Address} is quarantined"
-            : ReasonText.Of(happened.Undelivered, peer.Address.ToString());
-
-        // A node that shuts down in order has stopped the recipients before. Akka itself often has such messages.
-        var isExpected = happened.Undelivered == UndeliveredReason.ClosedByPeer
-            && departed.HasLeft(LinkNameOf(peer), local.Patience.Gate);
-        local.Log.Log(
-            isExpected ? LogLevel.DebugLevel : LogLevel.WarningLevel,
-            $"{problem}. Messages that may be lost, because it hasn't confirmed them: {count}.");
-    }
 }

@@ -16,12 +16,21 @@ internal sealed class DeadLetterLog(LocalNode local, LaneChoice lanes)
     public void Reject(object message, IActorRef? sender, UdpActorRef recipient, Rejection why)
     {
         local.Counters.Count(why.Reason);
+        if (local.IsShutDown && IsOfApplication(message, recipient))
+            OnLeft(recipient.Path.Address, count: 1);
 
         // Subscribers may be called on the thread that publishes.
         if (EndpointThread.IsCurrent)
             local.Services.Events.RunForDeadLetter(() => Publish(message, sender, recipient, why));
         else
             Publish(message, sender, recipient, why);
+    }
+
+    /// <summary>Messages of the application become dead letters while this node shuts down. One line counts them all.</summary>
+    public void OnLeft(Address node, int count)
+    {
+        if (count > 0)
+            local.Services.Losses.AddLeft(node.ToString(), count);
     }
 
     /// <summary>Publishes a dead letter on this thread.</summary>
@@ -70,4 +79,7 @@ internal sealed class DeadLetterLog(LocalNode local, LaneChoice lanes)
                 content.GetType(), path, why.Text, TransportMetrics.Undelivered);
         }
     }
+
+    private static bool IsOfApplication(object message, UdpActorRef recipient) =>
+        recipient.LaneFor(message) != LaneIds.Control && !OwnMessages.Include(message);
 }

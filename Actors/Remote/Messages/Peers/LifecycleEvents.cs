@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using ActorUdp.Protocol;
@@ -5,7 +6,7 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Publishes Akka's events about this transport's connections, in DotNetty's order: a quarantine precedes the end of its
+/// Publishes Akka's events about peers, in DotNetty's order: a quarantine precedes the end of its
 /// connection, and <see cref="RemotingShutdownEvent"/> is the last event. Thread-safe.
 /// </summary>
 /// <remarks>
@@ -14,17 +15,18 @@ namespace ActorUdp.Remote.Messages;
 /// </remarks>
 internal sealed class LifecycleEvents : MinimalActorRef
 {
+    // The event queue holds as many, and warns of those that are left out.
+    private const int MaximumWaiting = 50_000;
+
     private readonly LocalNode _local;
     private readonly EventQueue _queue;
     private readonly LogLevel _logLevel;
     private readonly ConditionalWeakTable<RemotingLifecycleEvent, object?> _own = [];
     private readonly Lock _lock = new();
 
-    // For each address, who is connected: the processes whose flows are in use, and null for the process that was dialed.
-    private readonly Dictionary<Address, HashSet<PeerProcess?>> _associated = [];
-
-    // The nodes whose last event for the application, of this transport or of Akka's own remoting, was an AssociatedEvent.
-    private readonly HashSet<Address> _announced = [];
+    // Held while subscribers run. Each event stays in the queue until they all have it.
+    private readonly Lock _publishing = new();
+    private readonly ConcurrentQueue<RemotingLifecycleEvent> _waiting = new();
     private readonly List<RemotingLifecycleEvent> _postponed = [];
     private int _quarantines;
     private volatile bool _hasEnded;
@@ -34,7 +36,8 @@ internal sealed class LifecycleEvents : MinimalActorRef
     {
         (_local, _queue) = (local, EventQueue.Of(local.System));
         _logLevel = Logging.LogLevelFor(local.Provider.RemoteSettings.RemoteLifecycleEventsLogLevel);
-        OfTcp = new(local, IsNews);
+        Associations = new(Publish);
+        OfTcp = new(local, Associations, PublishWaiting);
         Path = local.Provider.RootPath / RemotingInternals.Guardian / "actor-udp-events";
         local.System.EventStream.Subscribe(this, typeof(RemotingShutdownEvent));
     }
@@ -42,6 +45,11 @@ internal sealed class LifecycleEvents : MinimalActorRef
     public override ActorPath Path { get; }
 
     public override IActorRefProvider Provider => _local.Provider;
+
+    public Associations Associations { get; }
+
+    /// <summary>Whether the subscribers haven't got all events yet.</summary>
+    public bool HasWaiting => !_waiting.IsEmpty;
 
     /// <summary>The events about the connections of Akka's own remoting.</summary>
     public TcpEvents OfTcp { get; }
@@ -64,7 +72,26 @@ internal sealed class LifecycleEvents : MinimalActorRef
         Enqueue(happened);
     }
 
-    /// <summary>Whether an event is about this transport, and not about Akka's own remoting.</summary>
+    /// <summary>A process has said that it has quarantined this one.</summary>
+    public void OnQuarantinedBy(Address remote, AkkaUid uid) =>
+        Publish(EventInternals.QuarantinedBy<ThisActorSystemQuarantinedEvent>(_local.DefaultAddress, remote, uid));
+
+    /// <summary>Publishes the events that wait for the event queue, on this thread. Not on the transport's thread.</summary>
+    public void PublishWaiting()
+    {
+        // In a simulated network, subscribers run at once, and may cause more events.
+        if (_publishing.IsHeldByCurrentThread)
+            return;
+        using var publishing = _publishing.EnterScope();
+        while (_waiting.TryPeek(out var happened))
+        {
+            if (!_isTooLate)
+                _queue.Guard(() => _local.System.EventStream.Publish(happened));
+            _waiting.TryDequeue(out _);
+        }
+    }
+
+    /// <summary>Whether this object has published an event, and not Akka's own remoting.</summary>
     public bool IsOwn(RemotingLifecycleEvent happened) => _own.TryGetValue(happened, out _);
 
     /// <summary>Events about connections wait until <see cref="EndQuarantine"/>.</summary>
@@ -72,26 +99,6 @@ internal sealed class LifecycleEvents : MinimalActorRef
     {
         lock (_lock)
             _quarantines++;
-    }
-
-    /// <summary>Publishes the event that Akka publishes when a connection begins or ends, unless nothing has changed.</summary>
-    public void Announce(KnownPeer peer, bool isAssociated)
-    {
-        lock (_lock)
-        {
-            if (_associated.TryGetValue(peer.Address, out var connected))
-            {
-                _ = isAssociated ? connected.Add(peer.Process) : connected.Remove(peer.Process);
-                if (connected.Count == 0)
-                    Disassociate(peer.Address);
-            }
-            else if (isAssociated)
-            {
-                _associated[peer.Address] = [peer.Process];
-                if (_announced.Add(peer.Address))
-                    Publish(new AssociatedEvent(_local.DefaultAddress, peer.Address, inbound: false));
-            }
-        }
     }
 
     /// <summary>The <see cref="QuarantinedEvent"/> is published, or there is none.</summary>
@@ -107,43 +114,15 @@ internal sealed class LifecycleEvents : MinimalActorRef
 
     protected override void TellInternal(object message, IActorRef sender)
     {
+        Associations.EndAll();
         lock (_lock)
         {
-            Array.ForEach<Address>([.. _associated.Keys], Disassociate);
             EnqueuePostponed();
             _hasEnded = true;
         }
         var start = Stopwatch.GetTimestamp();
         _queue.Flush(Durations.ForTimer(_local.Provider.RemoteSettings.ShutdownTimeout));
         (_isTooLate, Waited) = (true, Stopwatch.GetElapsedTime(start));
-    }
-
-    /// <summary>
-    /// Whether an event of Akka's own remoting tells the application something about the peer that it doesn't know.
-    /// </summary>
-    private bool IsNews(AssociationEvent ofTcp)
-    {
-        var node = ofTcp.RemoteAddress;
-        var usesUdp = _local.SendsOverUdp(node) || _local.HearsOverUdp(node);
-        lock (_lock)
-        {
-            var isDescribed = _associated.ContainsKey(node);
-            if (ofTcp is AssociatedEvent)
-                return _announced.Add(node) || !isDescribed;
-            if (isDescribed && usesUdp)
-                return false;
-            if (ofTcp is DisassociatedEvent)
-                _announced.Remove(node);
-            return true;
-        }
-    }
-
-    private void Disassociate(Address node)
-    {
-        if (!_associated.Remove(node))
-            return;
-        _announced.Remove(node);
-        Publish(new DisassociatedEvent(_local.DefaultAddress, node, inbound: false));
     }
 
     // In a simulated network, subscribers run at once, and may cause more events.
@@ -158,12 +137,13 @@ internal sealed class LifecycleEvents : MinimalActorRef
     {
         if (_hasEnded)
             return;
-        _queue.Run(() =>
-        {
-            if (!_isTooLate)
-                _local.System.EventStream.Publish(happened);
-        });
-        if (happened.LogLevel() >= _logLevel)
-            _local.Log.Log(happened.LogLevel(), happened.ToString());
+        if (_waiting.Count < MaximumWaiting)
+            _waiting.Enqueue(happened);
+        _queue.Run(PublishWaiting);
+
+        // Akka has logged its own errors. After a failed dial, messages still wait, and the log warns when they are given up.
+        var level = happened is AssociationErrorEvent ? LogLevel.DebugLevel : happened.LogLevel();
+        if (level >= _logLevel)
+            _local.Log.Log(level, happened.ToString());
     }
 }

@@ -150,14 +150,11 @@ internal sealed class OverflowQueue(
     /// <param name="why">The reason.</param>
     /// <param name="includesSystem">Whether to give up system messages, too.</param>
     /// <param name="until">Messages that were sent after this time stay.</param>
-    /// <returns>The number of messages, without system messages.</returns>
-    public int GiveUp(Rejection why, bool includesSystem, long until = long.MaxValue)
+    public void GiveUp(Rejection why, bool includesSystem, long until = long.MaxValue)
     {
         var records = Remove(waiting => waiting.Since <= until && (includesSystem || !waiting.Message.IsSystem));
         records.ForEach(waiting => OnLeft(waiting.Message, isSent: false));
-        var count = records.Count(waiting => waiting.Message is { HasMessage: true, IsSystem: false });
         limits.GiveUp(records, why);
-        return count;
     }
 
     /// <summary>

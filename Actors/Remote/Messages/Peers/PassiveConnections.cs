@@ -9,16 +9,18 @@ namespace ActorUdp.Remote.Messages;
 internal sealed class PassiveConnections : MinimalActorRef
 {
     private readonly LocalNode _local;
+    private readonly LifecycleEvents _events;
 
     // A restarted system connects before its last connection has ended.
     private ImmutableDictionary<Address, (int Count, bool HasTransport)> _open = [];
 
-    public PassiveConnections(LocalNode local, TcpEvents events)
+    public PassiveConnections(LocalNode local, LifecycleEvents events)
     {
         _local = local;
+        _events = events;
         Path = local.Provider.RootPath / RemotingInternals.Guardian / "actor-udp-passive";
         if (local.Provider.RemoteSettings.UsePassiveConnections)
-            events.Subscribe(this);
+            events.OfTcp.Subscribe(this);
     }
 
     public override ActorPath Path { get; }
@@ -35,6 +37,8 @@ internal sealed class PassiveConnections : MinimalActorRef
 
     protected override void TellInternal(object message, IActorRef sender)
     {
+        if (_events.IsOwn((AssociationEvent)message))
+            return;
         if (message is AssociatedEvent { IsInbound: true } began)
             Change(began.RemoteAddress, open => (open.Count + 1, false));
         else if (message is DisassociatedEvent { IsInbound: true } ended)

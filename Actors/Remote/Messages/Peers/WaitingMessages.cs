@@ -170,7 +170,7 @@ internal sealed class WaitingMessages(
             return record;
         var own = known.IsPortClosed ? local.Limits.ForClosedPorts : Limit;
         var isShort = Bytes <= own / PartWithObjects && memory.Bytes <= memory.Budget.Limit / PartWithObjects;
-        return isShort ? record : StoredMessages.Store(record);
+        return isShort || record.IsOverheadOn(lane) ? record : StoredMessages.Store(record);
     }
 
     /// <summary>Returns a record with the object of its message. It calls a serializer.</summary>
@@ -194,6 +194,8 @@ internal sealed class WaitingMessages(
         if (records.Count == 0)
             return;
         records.ForEach(_ => local.Counters.Count(why.Reason));
+        if (local.IsShutDown)
+            deadLetters.OnLeft(peer.Address, records.Count(waiting => !waiting.Message.IsOverheadOn(waiting.Lane)));
         memory.AddGivenUp(records.Sum(waiting => CountedSize(waiting.Message)));
         Interlocked.Increment(ref _unpublished);
         local.Services.Events.RunAlways(() =>

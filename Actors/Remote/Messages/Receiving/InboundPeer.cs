@@ -3,6 +3,7 @@ using ActorUdp.Endpoints;
 using ActorUdp.Messaging;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
+using Deadline = ActorUdp.Protocol.Deadline;
 
 namespace ActorUdp.Remote.Messages;
 
@@ -15,6 +16,7 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
     private readonly MessageReceiver _receiver;
     private readonly LocalNode _local;
     private readonly InboundLane?[] _lanes;
+    private readonly DialerTie? _tie;
     private readonly Lock _lock = new();
     private ulong _openLatch;
     private readonly PriorityQueue<Action, ulong> _afterMarker = new();
@@ -31,12 +33,13 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
     /// <param name="link">The connection.</param>
     /// <param name="process">The dialer's process; null if messages never use its flow.</param>
     /// <param name="turn">That of the dialer's node.</param>
+    /// <param name="events">Those of this node.</param>
     /// <param name="previous">
     /// The last connection of the same incarnation; null if there is none. What has arrived on it is delivered first, even if it hasn't ended.
     /// </param>
     public InboundPeer(
         MessageReceiver receiver, LocalNode local, InboundLink link, PeerProcess? process, SerializerTurn turn,
-        InboundPeer? previous)
+        LifecycleEvents events, InboundPeer? previous)
         : base(link, process)
     {
         _receiver = receiver;
@@ -45,12 +48,16 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
         _lanes = new InboundLane?[LaneIds.FirstOrdinary + link.Connection.Peer.OrdinaryLanes];
         link.Connection.IsPaused = id => link.Connection.Memory[id].MustPause();
         link.Connection.Separate = (id, beginning) => HeaderReader.Separate(beginning, _lanes[id]?.Headers);
+        _tie = DialerTie.Create(local, link, events.Associations);
         if (previous is not null)
         {
+            previous._tie?.OnEnded();
             _earlierLanes = previous._lanes.Length;
             _awaitsControl = true;
             previous.AfterDelivery(OnEarlierDelivered);
         }
+        if (events.HasWaiting)
+            DeliverAfter(events.PublishWaiting);
     }
 
     public SerializerTurn Turn { get; }
@@ -73,6 +80,8 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
         if (_hasNew)
             Publish();
     }
+
+    public long OnTurn(MonotonicNanos now) => _tie is null || HasEnded ? Deadline.Never : _tie.OnTurn(now);
 
     /// <summary>Decompresses a payload. Accepts any bytes, but none if this node doesn't allow compression.</summary>
     /// <param name="compressed">The compressed payload.</param>
@@ -107,11 +116,16 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
         // The transport's thread may end a connection, and must not call the dispatchers of the recipients.
         if (deliver is [_, ..])
             LaneOf(LaneIds.Control).AfterDelivery(_ => Array.ForEach(deliver, action => action()));
+        _tie?.HoldUntilReleased();
         var lanes = _lanes.Length;
         AfterDelivery(_ =>
         {
-            if (Interlocked.Decrement(ref lanes) == 0)
-                _receiver.OnDelivered(this);
+            if (Interlocked.Decrement(ref lanes) > 0)
+                return;
+            _receiver.OnDelivered(this);
+
+            // Only now, so that the DisassociatedEvent follows the last message.
+            _tie?.Release();
         });
     }
 
@@ -218,6 +232,17 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
                 LaneOf(id).AfterDelivery(delivered);
             }
         }
+    }
+
+    /// <summary>Programs get the <see cref="AssociatedEvent"/> before the first message. Heartbeats don't wait for it.</summary>
+    private void DeliverAfter(Action publish)
+    {
+        Interlocked.Increment(ref _earlierLanes);
+        new OrderedCalls(_local.Messages.Execute).Add(() =>
+        {
+            publish();
+            OnEarlierDelivered(isControl: false);
+        });
     }
 
     private void OnEarlierDelivered(bool isControl)

@@ -6,7 +6,8 @@ namespace ActorUdp.Remote.Messages;
 
 /// <summary>Builds the stages of receiving for each connection, and passes its messages to them. Thread-safe.</summary>
 internal sealed class MessageReceiver(
-    RemoteRefs refs, FlowTable flows, SerializerTurns turns, MessageEncoder encoder, ITraces? traces, ITestLinks? testLinks)
+    RemoteRefs refs, FlowTable flows, SerializerTurns turns, MessageEncoder encoder, LifecycleEvents events, ITraces? traces,
+    ITestLinks? testLinks)
 {
     // The last connection of each dialer, until it has ended and all its messages are delivered. A dialer that gives up a
     // connection begins another one without closing it.
@@ -22,7 +23,8 @@ internal sealed class MessageReceiver(
         // That message can arrive after those of the connection's successor.
         var latest = _latest.GetValueOrDefault(DialerOf(link));
         var isLatest = latest is null || latest.Link.AcceptedAt <= link.AcceptedAt;
-        var peer = new InboundPeer(this, refs.Local, link, flows.ProcessOf(link), turns.Of(link.Peer), isLatest ? latest : null);
+        var previous = isLatest ? latest : null;
+        var peer = new InboundPeer(this, refs.Local, link, flows.ProcessOf(link), turns.Of(link.Peer), events, previous);
         flows.OnOpened(peer);
         if (isLatest)
             _latest[DialerOf(link)] = peer;

@@ -1,4 +1,5 @@
 using ActorUdp.Messaging;
+using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote.Messages;
 
@@ -60,6 +61,18 @@ internal readonly struct OutboundWireRecord
 
     /// <summary>The memory that the record uses while it waits, without the object of its message.</summary>
     public long Size => Overhead + (Choice?.Size ?? Payload?.Length ?? 0) + (Compressed?.Length ?? 0);
+
+    /// <summary>Whether it has no message of the application. Reports of losses leave it out.</summary>
+    public bool IsOverheadOn(int lane)
+    {
+        if (lane == LaneIds.Control || !HasMessage)
+            return true;
+
+        // The cheapest messages need no lookup. Only the application's are stored as bytes.
+        if (ReferenceEquals(Message, Payload) || Message is string or int or long or StoredMessage)
+            return false;
+        return OwnMessages.Include(Message);
+    }
 
     /// <summary>Its lane at another peer, where nothing has moved to a side lane.</summary>
     public int HomeOf(int lane)

@@ -29,7 +29,7 @@ internal static class WireRecordWriter
             return SendResult.NotConnected;
         if (record.Kind == WireRecordKind.Barrier)
             return SendBarrier(record.Checkpoint!, lane, link, terms);
-        var content = new OutboundMessage { Lane = lane, OwnedBody = record.Payload };
+        var content = new OutboundMessage { Lane = lane, OwnedBody = record.Payload, IsOverhead = record.IsOverheadOn(lane) };
         var isOrdinary = record is { Kind: WireRecordKind.Message, Compressed: null, Sender: not TracedSender };
         if (isOrdinary && TrySendKnown(record.Recipient.Encoded, record.SenderPath, record.Type, content, to) is { } known)
             return known;
@@ -38,7 +38,7 @@ internal static class WireRecordWriter
         {
             // If numbers are retired meanwhile, the record is written again.
             var revision = queue.Revision;
-            var result = SendLong(record, lane, link, terms);
+            var result = SendLong(record, lane, link, terms, content.IsOverhead);
             if (result != SendResult.StaleEpoch || queue.Revision == revision)
                 return result;
         }
@@ -94,14 +94,15 @@ internal static class WireRecordWriter
         head[0] = (byte)WireRecordKind.Barrier;
         var length = 1 + VarInt.Write(head[1..], barrier.Number);
         head[length++] = (byte)barrier.Lane;
-        var result = link.Send(new OutboundMessage { Lane = lane, Head = head[..length], Epoch = terms.Epoch });
+        var result = link.Send(new() { Lane = lane, Head = head[..length], Epoch = terms.Epoch, IsOverhead = true });
         if (isFirst && result == SendResult.Accepted)
             barrier.OnQueued(terms.Epoch);
         return result;
     }
 
     [SkipLocalsInit]
-    private static SendResult SendLong(in OutboundWireRecord record, int lane, OutboundLink link, ConnectionTerms terms)
+    private static SendResult SendLong(
+        in OutboundWireRecord record, int lane, OutboundLink link, ConnectionTerms terms, bool isOverhead)
     {
         // The message that opens the latch was given up, or sent on an earlier connection.
         if (record.Kind == WireRecordKind.Latch && !record.Checkpoint!.IsValidOn(terms.Epoch))
@@ -120,7 +121,7 @@ internal static class WireRecordWriter
             && maximum + TraceFormat.RoomFor(traced.Trace) <= IRemoting.MaximumHeader ? traced.Trace : null;
         maximum += trace is null ? 0 : TraceFormat.RoomFor(trace);
         var rented = maximum > StackLimit ? ArrayPool<byte>.Shared.Rent(maximum) : null;
-        var message = new MessageWriter(link, lane, rented ?? stackalloc byte[StackLimit]);
+        var message = new MessageWriter(link, lane, rented ?? stackalloc byte[StackLimit]) { IsOverhead = isOverhead };
         if (trace is not null)
             TraceFormat.Write(ref message.Head, trace);
         var result = message.Epoch == terms.Epoch ? Write(record, ref message, terms) : SendResult.StaleEpoch;

@@ -32,7 +32,7 @@ internal readonly struct DirectLane(RemotePeer peer, int lane, Incarnation? read
         var limit = known.Terms.Allows(Features.Compression) ? PayloadCompressor.MinimumLength : SideLanes.LargeMessage;
         if (payload.Length >= limit || !WayChooser.MayUseConnection(peer, known, recipient, lane, payload.Length))
             return false;
-        var content = new OutboundMessage { Lane = lane, Body = payload };
+        var content = new OutboundMessage { Lane = lane, Body = payload, IsOverhead = lane == LaneIds.Control };
         return WireRecordWriter.TrySendKnown(recipient.Encoded, sender, type, content, known) == SendResult.Accepted;
     }
 }

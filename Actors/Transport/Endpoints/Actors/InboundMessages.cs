@@ -82,6 +82,9 @@ internal sealed class InboundMessages(InboundLink link, MessageDecoder channels,
     /// <inheritdoc cref="IAkkaReceiver.OnBatchEnd"/>
     public void OnBatchEnd() => _akka?.OnBatchEnd();
 
+    /// <inheritdoc cref="IAkkaReceiver.OnTurn"/>
+    public long OnTurn(MonotonicNanos now) => _akka?.OnTurn(now) ?? Deadline.Never;
+
     /// <inheritdoc cref="IAkkaReceiver.OnEnded"/>
     public void OnEnded() => _akka?.OnEnded();
 

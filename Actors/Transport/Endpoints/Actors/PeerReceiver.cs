@@ -73,7 +73,8 @@ internal sealed class PeerReceiver(
         }
         if (more)
             _link.Wake();
-        _link.Deadline.Move(_heldBack is null ? connection.NextTimeout : _retry.Next(now));
+        var next = Math.Min(connection.NextTimeout?.Value ?? Deadline.Never, messages.OnTurn(now));
+        _link.Deadline.Move(_heldBack is null ? new MonotonicNanos(next) : _retry.Next(now));
     }
 
     protected override void Close(CloseLink close)

@@ -52,6 +52,8 @@ internal sealed class PeerSender : EndpointActor, ISender
 
     bool IPeerUse.IsExpected => _link.AkkaLink?.IsExpected == true;
 
+    bool IPeerUse.IsAssociated => _link.AkkaLink?.IsAssociated == true;
+
     bool IPeerUse.IsAwaited => _link.Waits.IsAwaited;
 
     bool IPeerUse.CarriesAnswers => _link.CarriesAnswers;

@@ -16,6 +16,10 @@ internal interface IAkkaReceiver
     /// <summary>The turn has processed all received datagrams, so their messages can be passed on together.</summary>
     void OnBatchEnd();
 
+    /// <summary>Called at the end of each turn.</summary>
+    /// <returns>When it needs another one although nothing has happened, or <see cref="Deadline.Never"/>.</returns>
+    long OnTurn(MonotonicNanos now);
+
     /// <summary>The connection has ended, or the peer has closed it. May be called again.</summary>
     void OnEnded();
 }

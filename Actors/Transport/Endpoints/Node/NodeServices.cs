@@ -35,6 +35,7 @@ internal sealed class NodeServices
             : remoting.Tls;
         Mesh = new(Settings, Tls?.Settings.TlsMode ?? TlsMode.Auto, Environment.Network, Log, () => remoting?.NeedForUdp);
         Reports = new NodeLog(Clock, Counters, Events, Log) { NamesEachDialer = Tls is { Node.HasMode: true } };
+        Losses = new(Log);
         Uid = remoting?.UidFrom(NewId()) ?? NewId();
     }
 
@@ -60,6 +61,8 @@ internal sealed class NodeServices
     public ILoggingAdapter Log { get; }
 
     public NodeLog Reports { get; }
+
+    public LossLog Losses { get; }
 
     public CallbackLog Callbacks { get; }
 

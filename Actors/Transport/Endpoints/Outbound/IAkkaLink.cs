@@ -8,6 +8,9 @@ internal interface IAkkaLink
     /// <summary>Whether messages wait, or their dead letters.</summary>
     bool IsExpected { get; }
 
+    /// <inheritdoc cref="IPeerUse.IsAssociated"/>
+    bool IsAssociated { get; }
+
     /// <summary>Whether Akka's messages use the link. Any thread.</summary>
     bool IsUsed { get; }
 

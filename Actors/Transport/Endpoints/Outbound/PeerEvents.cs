@@ -58,9 +58,7 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
                 OnTlsFailed(happened.TlsFailure!);
                 break;
             case ConnectionEventKind.Undelivered:
-                link.Services.Counters.Count(happened.Undelivered, happened.Count);
-                Publish(new MessagesUndelivered(Peer, happened.Count, happened.Bytes, happened.Undelivered));
-                link.Waits.OnDrained(false);
+                OnUndelivered(happened);
                 break;
             case ConnectionEventKind.Watermark:
                 Publish(new Watermark(Peer, ChannelKinds.Of(happened.Lane), happened.IsHighWatermark ? WatermarkLevel.High : WatermarkLevel.Low));
@@ -126,6 +124,16 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
 
     private void SetUnavailable(UnavailableReason reason, string detail) =>
         link.Waits.SetUnavailable(new(Peer, reason, ReasonText.Of(reason, link.Label) + detail));
+
+    private void OnUndelivered(in ConnectionEvent happened)
+    {
+        if (happened.Count > 0)
+        {
+            link.Services.Counters.Count(happened.Undelivered, happened.Count);
+            Publish(new MessagesUndelivered(Peer, happened.Count, happened.Bytes, happened.Undelivered));
+        }
+        link.Waits.OnDrained(false);
+    }
 
     private void OnRejected(in ConnectionEvent happened)
     {
