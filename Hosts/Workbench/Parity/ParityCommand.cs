@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using ActorUdp.Workbench.Parity.Scenarios;
 
 namespace ActorUdp.Workbench.Parity;
 
@@ -27,6 +28,10 @@ internal static class ParityCommand
         {
             Description = "Gives ActorUdp's nodes a secret, and so their own TCP transport. With odd seeds, they only use TCP.",
         };
+        var events = new Option<bool>("--events")
+        {
+            Description = "Draws other scenarios, which compare the tables of peers that programs keep from Akka's events.",
+        };
         var jobs = Verb.Number(
             "--jobs", "The number of scenarios that run at the same time. Default: the number of processors.", "N", 1, 100, "-j");
         var json = Verb.Json();
@@ -35,7 +40,7 @@ internal static class ParityCommand
                 + "The exit code is 1 if ActorUdp differs repeatedly, and DotNetty always does the same, or if a scenario doesn't finish. "
                 + "`parity --simulated --help` explains the comparison in virtual time.")
         {
-            minutes, seeds, seed, isFixed, secret, jobs, json,
+            minutes, seeds, seed, isFixed, secret, events, jobs, json,
         };
         command.Runs(json, (parsed, interrupted) =>
         {
@@ -43,7 +48,10 @@ internal static class ParityCommand
             var limit = parsed.GetValue(minutes) ?? (list is null ? DefaultMinutes : null);
             var run = new ParityRun(
                 parsed.GetValue(jobs) ?? Environment.ProcessorCount, prints: parsed.GetValue(seed) is not null,
-                interrupted, parsed.GetValue(secret));
+                interrupted, parsed.GetValue(secret))
+            {
+                ScenarioOf = parsed.GetValue(events) ? EventsDraw.Draw : ScenarioDraw.Draw,
+            };
             return run.RunAsync(list, limit is { } some ? TimeSpan.FromMinutes(some) : null, parsed.GetValue(json));
         });
         return command;

@@ -19,6 +19,9 @@ internal sealed class ParityRun(int jobs, bool prints, CancellationToken interru
     private readonly List<int> _passed = [];
     private readonly List<(int Seed, IReadOnlyList<Difference> Differences)> _failed = [];
 
+    /// <summary>Makes the scenario of a seed.</summary>
+    public Func<int, Scenario> ScenarioOf { get; init; } = ScenarioDraw.Draw;
+
     /// <param name="seeds">Null: random ones.</param>
     /// <param name="duration">
     /// The time after which seeds that haven't finished are given up. With random seeds, no further one begins instead. Null: never.
@@ -92,7 +95,7 @@ internal sealed class ParityRun(int jobs, bool prints, CancellationToken interru
 
     private async ValueTask RunAsync(Trials trials, int seed, bool json)
     {
-        var scenario = ScenarioDraw.Draw(seed) with { HasSecret = hasSecret };
+        var scenario = ScenarioOf(seed) with { HasSecret = hasSecret };
         var printsAll = prints && !json;
         if (printsAll)
             Output.Line($"{scenario}");

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using ActorUdp.Cli.Processes;
@@ -99,8 +100,13 @@ internal sealed class ScenarioRun
                 return node.ReadLog().FirstOrDefault(entry => !IntendedDifferences.IncludeWarning(_scenario, entry)) is { } line
                     ? Outcome.Other("warnings", line)
                     : Outcome.Best("no warnings");
+            case Act.Idle:
+                await WaitAsync(step).ConfigureAwait(false);
+                return Outcome.Best("waited");
             case var _ when !node.IsRunning:
                 return Outcome.Other("doesn't run");
+            case Act.Pause:
+                return await PauseAsync(node, step).ConfigureAwait(false);
             case Act.Quiet:
                 return await ListenAsync(node, _nodes[step.Peer]).ConfigureAwait(false);
             case Act.End:
@@ -111,6 +117,23 @@ internal sealed class ScenarioRun
                 return answered;
             default:
                 return await CommandAsync(node, step, patience).ConfigureAwait(false);
+        }
+    }
+
+    private Task WaitAsync(Step step) =>
+        Task.Delay(TimeSpan.FromSeconds(int.Parse(step.Detail, CultureInfo.InvariantCulture)), _cancelled);
+
+    private async Task<Outcome> PauseAsync(RunningNode node, Step step)
+    {
+        node.Process!.Pause();
+        try
+        {
+            await WaitAsync(step).ConfigureAwait(false);
+            return Outcome.Best("paused");
+        }
+        finally
+        {
+            node.Process.Resume();
         }
     }
 
@@ -131,6 +154,7 @@ internal sealed class ScenarioRun
             ("system", system),
             ("config", $"{Configuration(node.Plan, port)}\n{ClaimOf(step)}"),
             ("original", step.Act == Act.Copy ? step.Peer : ""),
+            ("filter", _scenario.FiltersUdp),
             ("join", seed)).ConfigureAwait(false);
         var address = (string)started["address"]!;
         node.IsRunning = address.Length > 0;
@@ -183,6 +207,8 @@ internal sealed class ScenarioRun
     {
         var third = step is { Act: Act.Forward or Act.Open, Detail.Length: > 0 } ? _nodes[step.Detail].Address : "";
         var to = step.Peer.Length > 0 ? _nodes[step.Peer].Address : "";
+        if (step.Act == Act.Knock)
+            to = $"akka.tcp://nobody@127.0.0.1:{_pool.ClosedPort.Number}";
         return OutcomeOf(await SendAsync(
             node, "act", ("act", $"{step.Act}"), ("to", to), ("third", third), ("detail", step.Detail), ("seconds", patience.TotalSeconds)).ConfigureAwait(false));
     }

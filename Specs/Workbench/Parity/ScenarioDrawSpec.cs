@@ -4,7 +4,8 @@ namespace ActorUdp.Specs.Workbench.Parity;
 
 public sealed class ScenarioDrawSpec
 {
-    private static readonly Scenario[] _scenarios = [.. Enumerable.Range(0, 2_000).Select(ScenarioDraw.Draw)];
+    private static readonly Scenario[] _scenarios =
+        [.. Enumerable.Range(0, 2_000).Select(ScenarioDraw.Draw), .. Enumerable.Range(0, 500).Select(EventsDraw.Draw)];
 
     [Fact]
     public void A_seed_determines_the_scenario() =>
@@ -32,7 +33,7 @@ public sealed class ScenarioDrawSpec
                 case Act.Farewell:
                     Assert.True(running.Contains(step.Node) && running.Remove(step.Peer), $"{step} in {text}");
                     break;
-                case not Act.Log:
+                case not (Act.Log or Act.Idle):
                     Assert.True(running.Contains(step.Node), $"{step} in {text}");
                     break;
             }

@@ -50,6 +50,10 @@ internal static class NodeActions
             Act.Quiz => QuizAsync(system, to, patience),
             Act.Down => DownAsync(system, to),
             Act.Members => AwaitMembersAsync(system, int.Parse(detail, CultureInfo.InvariantCulture)),
+            Act.Notify => NotifyAsync(system, to),
+            Act.Filter => Task.FromResult(UdpFilter.Switch(system, drops: detail == "on")),
+            Act.Knock => KnockAsync(system, to, patience),
+            Act.Peers => ReadPeersAsync(system, detail, patience),
             var act => throw new ArgumentException($"A node doesn't do {act}."),
         };
     }
@@ -242,6 +246,39 @@ internal static class NodeActions
     {
         ActorAt(system, $"{node.WithHost(VisitDraw.SecondNameOf(node.Host))}", "echo").Tell("for nobody");
         return Task.FromResult(Outcome.Best("sent"));
+    }
+
+    private static Task<Outcome> NotifyAsync(ActorSystem system, string to)
+    {
+        ActorAt(system, to, "sink").Tell("news", ActorRefs.NoSender);
+        return Task.FromResult(Outcome.Best("sent"));
+    }
+
+    private static async Task<Outcome> KnockAsync(ActorSystem system, string closed, TimeSpan patience)
+    {
+        await ResolveAsync(system, $"{closed}/user/echo", patience).ConfigureAwait(false);
+        return await AwaitTableAsync(system, new PeerTable.HasFailed(Address.Parse(closed)), true, patience).ConfigureAwait(false)
+            ? Outcome.Best("an error event")
+            : Outcome.Other("no error event");
+    }
+
+    private static async Task<Outcome> ReadPeersAsync(ActorSystem system, string truth, TimeSpan patience)
+    {
+        await AwaitTableAsync(system, new PeerTable.Read(IsLast: false), truth, patience).ConfigureAwait(false);
+        var table = await ActorOf(system, PeerTable.Name).Ask<string>(new PeerTable.Read(IsLast: true)).ConfigureAwait(false);
+        return new(table, IsBest: table == truth);
+    }
+
+    private static async Task<bool> AwaitTableAsync(ActorSystem system, object question, object answer, TimeSpan patience)
+    {
+        var started = Stopwatch.GetTimestamp();
+        while (!answer.Equals(await ActorOf(system, PeerTable.Name).Ask<object>(question).ConfigureAwait(false)))
+        {
+            if (Stopwatch.GetElapsedTime(started) > patience)
+                return false;
+            await Task.Delay(_interval).ConfigureAwait(false);
+        }
+        return true;
     }
 
     private static Task<Outcome> DownAsync(ActorSystem system, string address)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using ActorUdp.Cli.Processes;
+using Akka.Actor.Setup;
 using Akka.Cluster;
 
 namespace ActorUdp.Workbench.Parity.Nodes;
@@ -47,7 +48,9 @@ internal static class ParityNode
     {
         var node = (string)command["node"]!;
         _systems.TryRemove(node, out _);
-        var system = _systems[node] = Start((string)command["system"]!, (string)command["config"]!, (string)command["original"]!);
+        var filter = (bool)command["filter"]! ? new UdpFilter() : null;
+        var system = Start((string)command["system"]!, (string)command["config"]!, (string)command["original"]!, filter);
+        _systems[node] = system;
         return (string)command["join"]! is { Length: > 0 } seed ? await JoinAsync(system, seed).ConfigureAwait(false) : Outcome.Best("started");
     }
 
@@ -59,12 +62,14 @@ internal static class ParityNode
 
     private static string AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress.ToString();
 
-    private static ActorSystem Start(string name, string config, string original)
+    private static ActorSystem Start(string name, string config, string original, UdpFilter? filter = null)
     {
+        var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString(config)));
+
         // Specs and tools start a second system like this.
         var system = original.Length > 0
             ? ActorSystem.Create(name, _systems[original].Settings.Config)
-            : ActorSystem.Create(name, ConfigurationFactory.ParseString(config));
+            : ActorSystem.Create(name, filter is null ? setup : setup.And(filter.Setup));
         Residents.Create(system);
         return system;
     }

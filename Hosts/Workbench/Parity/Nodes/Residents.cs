@@ -15,6 +15,9 @@ internal static class Residents
         system.ActorOf(Props.Create<FarewellActor>(), "farewell");
         system.ActorOf(Props.Create<WatchingActor>(), "watcher");
         system.ActorOf(Props.Create<ClerkActor>(), "clerk");
+        system.ActorOf(Props.Create<SinkActor>(), "sink");
+        var peers = system.ActorOf(Props.Create<PeerTable>(), PeerTable.Name);
+        system.EventStream.Subscribe(peers, typeof(Akka.Remote.AssociationEvent));
         Workers.Create(system);
     }
 
@@ -23,6 +26,14 @@ internal static class Residents
     {
         protected override void OnReceive(object message) =>
             (message is LetterFrom letter ? letter.Author : Sender).Tell(message);
+    }
+
+    /// <summary>Answers nothing.</summary>
+    public sealed class SinkActor : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+        }
     }
 
     /// <summary>Passes messages on, so that another node answers them.</summary>

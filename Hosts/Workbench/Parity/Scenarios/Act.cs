@@ -99,6 +99,24 @@ internal enum Act
     /// <summary>Waits until the cluster has the members that run.</summary>
     Members,
 
+    /// <summary>Sends a message that nobody answers.</summary>
+    Notify,
+
+    /// <summary>All nodes are quiet for some seconds.</summary>
+    Idle,
+
+    /// <summary>The process is paused for some seconds.</summary>
+    Pause,
+
+    /// <summary>Drops all datagrams that the node sends, or lets them pass again.</summary>
+    Filter,
+
+    /// <summary>Uses <c>ResolveOne</c> for a closed port, and waits for the event about that.</summary>
+    Knock,
+
+    /// <summary>Reads the table of peers that the node keeps from Akka's events.</summary>
+    Peers,
+
     /// <summary>Checks whether the log still mentions a node that has been gone for a while.</summary>
     Quiet,
 

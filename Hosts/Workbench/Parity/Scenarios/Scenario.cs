@@ -16,6 +16,9 @@ internal sealed record Scenario(int Seed, bool IsCluster, IReadOnlyList<NodePlan
     /// <summary>Whether ActorUdp's nodes have a secret. With odd seeds, they only use TCP.</summary>
     public bool HasSecret { get; init; }
 
+    /// <summary>Whether a step drops datagrams. The nodes need other sockets for that.</summary>
+    public bool FiltersUdp { get; init; }
+
     /// <summary>The steps as a table. Those that begin together have one number.</summary>
     public override string ToString()
     {
