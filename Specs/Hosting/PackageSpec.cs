@@ -46,6 +46,16 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
         }
         """;
 
+    /// <summary>What both programs of the folder Trimmed print first. They also print what their nodes lack.</summary>
+    private const string OfDesk = """
+        Invoice has AllowListHyperionSerializer
+        Order arrives unchanged
+        Payment arrives unchanged
+        Report arrives unchanged
+        Options arrives unchanged
+        Invoice arrives unchanged
+        """;
+
     private readonly TempFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
@@ -183,6 +193,49 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
     }
 
     [Fact]
+    [Trait("Runs", "Audit")]
+    public async Task A_trimmed_program_that_only_names_the_packages_in_its_HOCON_has_each_format()
+    {
+        var shop = await PublishShop("Configured.cs", "Microsoft.NET.Sdk", ["ActorUdp.FastMessages", "ActorUdp.Hyperion"]);
+
+        Assert.Equal(OfDesk, (await Run(shop)).TrimEnd(), ignoreLineEndingDifferences: true);
+    }
+
+    [Fact]
+    [Trait("Runs", "Audit")]
+    public async Task A_trimmed_program_with_all_packages_uses_each()
+    {
+        var packages = Directory.GetFiles(feed.Path, "*.nupkg")
+            .Select(file => Path.GetFileName(file).Split($".{feed.Version}")[0]);
+        var shop = await PublishShop("Hosted.cs", "Microsoft.NET.Sdk.Web", [.. packages.Except(["ActorUdp.Cli"])]);
+        File.WriteAllText(_folder["secret"], Secrets.Create());
+
+        Assert.Equal(
+            $"""
+            {OfDesk}
+            Hosting has TLS: True
+            Hosting has a health check: True
+            Dashboard shows the peer: True
+            Consensus delivers: term 5
+            TestKit delivers: String tea
+            """,
+            (await Run(shop, _folder["secret"])).TrimEnd(),
+            ignoreLineEndingDifferences: true);
+    }
+
+    [Fact]
+    [Trait("Runs", "Audit")]
+    public async Task With_version_14_of_Newtonsoft_messages_keep_their_values()
+    {
+        var shop = await PublishShop("Configured.cs", "Microsoft.NET.Sdk", ["ActorUdp.FastMessages", "ActorUdp.Hyperion"], """
+            <PropertyGroup><PublishTrimmed>false</PublishTrimmed></PropertyGroup>
+            <ItemGroup><PackageReference Include="Newtonsoft.Json" Version="14.0.1-beta2" /></ItemGroup>
+            """);
+
+        Assert.Equal(OfDesk, (await Run(shop)).TrimEnd(), ignoreLineEndingDifferences: true);
+    }
+
+    [Fact]
     public void Packages_are_complete()
     {
         var packages = Directory.GetFiles(feed.Path, "*.nupkg");
@@ -292,6 +345,36 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
                 return line;
         }
         return string.Join('\n', lines);
+    }
+
+    /// <summary>Publishes a program of the folder Trimmed, set up as docs/reference/installation.md says.</summary>
+    /// <returns>Its executable.</returns>
+    private async Task<string> PublishShop(string entryPoint, string sdk, string[] packages, string more = "")
+    {
+        await UseFeed();
+        Directory.CreateDirectory(_folder["Shop"]);
+        foreach (var file in (string[])[entryPoint, "Desk.cs", "Messages.cs"])
+            File.Copy(Path.Combine(Readme.Repository, "Specs", "Hosting", "Trimmed", file), _folder[$"Shop/{file}"]);
+        File.WriteAllText(_folder["Shop/Shop.csproj"], $"""
+            <Project Sdk="{sdk}">
+              <PropertyGroup>
+                <OutputType>Exe</OutputType>
+                <TargetFramework>net11.0</TargetFramework>
+                <ImplicitUsings>enable</ImplicitUsings>
+                <Nullable>enable</Nullable>
+                <NuGetAudit>false</NuGetAudit>
+                <PublishTrimmed>true</PublishTrimmed>
+                <SuppressTrimAnalysisWarnings>true</SuppressTrimAnalysisWarnings>
+              </PropertyGroup>
+              <ItemGroup>
+                <PackageReference Include="{string.Join(';', packages)}" Version="{feed.Version}" />
+                <TrimmerRootAssembly Include="Shop" />
+              </ItemGroup>
+              {more}
+            </Project>
+            """);
+        await Run("dotnet", "publish", "Shop", "--use-current-runtime", "--output", "program");
+        return _folder[Path.Combine("program", OperatingSystem.IsWindows() ? "Shop.exe" : "Shop")];
     }
 
     // Packages of this build must not stay in the user's cache. Others come from there.
