@@ -1,6 +1,6 @@
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using ActorUdp.Protocol;
+using static ActorUdp.Security.LibCrypto;
 
 namespace ActorUdp.Security;
 
@@ -8,10 +8,8 @@ namespace ActorUdp.Security;
 /// AES-GCM of the OpenSSL that the framework also uses on Linux. For small datagrams, it is several times as fast as
 /// <see cref="AesGcm"/>, and a forged datagram causes no exception.
 /// </summary>
-internal sealed unsafe partial class OpenSslCipher : IPacketCipher
+internal sealed unsafe class OpenSslCipher : IPacketCipher
 {
-    private const string Library = "libcrypto.so.3";
-
     // EVP_CTRL_AEAD_GET_TAG and EVP_CTRL_AEAD_SET_TAG
     private const int GetTag = 0x10;
     private const int SetTag = 0x11;
@@ -78,6 +76,8 @@ internal sealed unsafe partial class OpenSslCipher : IPacketCipher
     /// <summary>Whether the library exists and computes the same as the framework.</summary>
     private static bool IsUsable()
     {
+        if (!IsLoaded)
+            return false;
         try
         {
             byte[] key = new byte[IPacketCipher.KeySize], nonce = new byte[IPacketCipher.NonceSize], header = [1, 2, 3], body = [4, 5, 6, 7], opened = new byte[4];
@@ -87,7 +87,7 @@ internal sealed unsafe partial class OpenSslCipher : IPacketCipher
             cipher.Seal(nonce, header, body, tag);
             return framework.TryOpen(nonce, header, body, tag, opened) && opened is [4, 5, 6, 7] && cipher.TryOpen(nonce, header, body, tag, opened);
         }
-        catch (Exception e) when (e is DllNotFoundException or EntryPointNotFoundException or CryptographicException or BadImageFormatException)
+        catch (CryptographicException)
         {
             return false;
         }
@@ -105,25 +105,4 @@ internal sealed unsafe partial class OpenSslCipher : IPacketCipher
         if (context != 0)
             FreeContext(context);
     }
-
-    [LibraryImport(Library, EntryPoint = "EVP_CIPHER_CTX_new")]
-    private static partial nint NewContext();
-
-    [LibraryImport(Library, EntryPoint = "EVP_CIPHER_CTX_free")]
-    private static partial void FreeContext(nint context);
-
-    [LibraryImport(Library, EntryPoint = "EVP_aes_128_gcm")]
-    private static partial nint Aes128Gcm();
-
-    [LibraryImport(Library, EntryPoint = "EVP_CipherInit_ex")]
-    private static partial int Initialize(nint context, nint cipher, nint engine, byte* key, byte* nonce, int encrypts);
-
-    [LibraryImport(Library, EntryPoint = "EVP_CipherUpdate")]
-    private static partial int Update(nint context, byte* target, int* written, byte* source, int length);
-
-    [LibraryImport(Library, EntryPoint = "EVP_CipherFinal_ex")]
-    private static partial int Finish(nint context, byte* target, int* written);
-
-    [LibraryImport(Library, EntryPoint = "EVP_CIPHER_CTX_ctrl")]
-    private static partial int Control(nint context, int type, int length, byte* value);
 }

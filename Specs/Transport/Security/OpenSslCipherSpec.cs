@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Security.Cryptography;
 using ActorUdp.Security;
 
@@ -28,6 +29,19 @@ public sealed class OpenSslCipherSpec
         Check(fast, framework, content);
         Check(framework, fast, content);
         Assert.Equal(OperatingSystem.IsLinux(), fast is OpenSslCipher);
+    }
+
+    /// <summary>To try another version, set <c>DOTNET_OPENSSL_VERSION_OVERRIDE</c> to the end of its file's name.</summary>
+    [Fact]
+    public void It_loads_no_other_version_of_OpenSSL_than_the_framework()
+    {
+        using var cipher = OpenSslCipher.Create(_key);
+        using var framework = new FrameworkCipher(_key);
+        using var process = Process.GetCurrentProcess();
+
+        var loaded = process.Modules.Cast<ProcessModule>().Select(module => module.ModuleName)
+            .Where(name => name.StartsWith("libcrypto.so", StringComparison.Ordinal)).Distinct();
+        Assert.Equal(OperatingSystem.IsLinux() ? 1 : 0, loaded.Count());
     }
 
     [Fact]
