@@ -1,4 +1,5 @@
 using ActorUdp.Configuration;
+using Akka.Cluster;
 using static ActorUdp.Configuration.ConfigurationProblem;
 
 namespace ActorUdp.Remote.Settings;
@@ -9,6 +10,8 @@ internal static class RiskySettings
     private const string StableAfter = "akka.cluster.split-brain-resolver.stable-after";
     private const string Margin = "akka.cluster.down-removal-margin";
     private const string Downing = "akka.cluster.downing-provider-class";
+    private const string AutoDown = "akka.cluster.auto-down-unreachable-after";
+    private const string SetMargin = $"Set {Margin} = 20 s (docs/guide/crashes.md#why-akka-waits)";
 
     // Akka's default.
     private static readonly TimeSpan _margin = TimeSpan.FromSeconds(20);
@@ -55,17 +58,9 @@ internal static class RiskySettings
 
     private static IEnumerable<ConfigurationProblem> OfCluster(Config config, UdpSettings settings)
     {
-        // Akka falls back to stable-after if the margin is off or zero.
         var downing = config.HasPath(Downing) ? config.GetString(Downing, "") ?? "" : null;
-        var hasResolver = downing is null || downing.Contains("SplitBrainResolver", StringComparison.Ordinal);
-        var key = AkkaReference.DurationOf(config.GetValue(Margin)) > TimeSpan.Zero ? Margin : hasResolver ? StableAfter : null;
-        if (key is not null && AkkaReference.DurationOf(config.GetValue(key)) < _margin)
-        {
-            yield return Warning(
-                key, config.GetString(key),
-                "a removed node only gets this time to stop its actors, so an entity can run on two nodes at once. "
-                    + $"Set {Margin} = 20 s (docs/guide/crashes.md#why-akka-waits)");
-        }
+        if (CheckMargin(config, downing) is { } margin)
+            yield return margin;
         if (settings.FastFailover && downing is not null && string.IsNullOrWhiteSpace(downing))
         {
             yield return Warning(
@@ -74,6 +69,41 @@ internal static class RiskySettings
         }
         foreach (var problem in OfPause(config, "akka.cluster.failure-detector"))
             yield return problem;
+    }
+
+    /// <param name="config">The configuration.</param>
+    /// <param name="downing">The class of the downing provider; null: Akka's default.</param>
+    private static ConfigurationProblem? CheckMargin(Config config, string? downing)
+    {
+        if (AkkaReference.DurationOf(config.GetValue(Margin)) > TimeSpan.Zero)
+            return CheckLength(config, Margin);
+        if (KeyOfLegacyDowning(config, downing) is { } key)
+        {
+            return Warning(
+                key, config.GetString(key),
+                $"this legacy way to down nodes has no margin, so an entity can run on two nodes at once. {SetMargin}");
+        }
+
+        // The present resolver takes stable-after if the margin is off or zero.
+        var hasResolver = downing is null || downing.Contains("SplitBrainResolver", StringComparison.Ordinal);
+        return hasResolver ? CheckLength(config, StableAfter) : null;
+    }
+
+    private static ConfigurationProblem? CheckLength(Config config, string key) =>
+        AkkaReference.DurationOf(config.GetValue(key)) < _margin
+            ? Warning(
+                key, config.GetString(key),
+                $"a removed node only gets this time to stop its actors, so an entity can run on two nodes at once. {SetMargin}")
+            : null;
+
+    /// <summary>The setting that selects Akka's legacy resolver, or its downing after a fixed time; null: none does.</summary>
+    private static string? KeyOfLegacyDowning(Config config, string? downing)
+    {
+        var name = downing?.Split(',')[0].Trim();
+        if (name == typeof(SplitBrainResolver).FullName || name == typeof(AutoDowning).FullName)
+            return Downing;
+        var downsAfterTime = AkkaReference.DurationOf(config.GetValue(AutoDown)) is not null;
+        return name == "" && downsAfterTime ? AutoDown : null;
     }
 
     private static IEnumerable<ConfigurationProblem> OfPause(Config config, string detector)

@@ -7,6 +7,9 @@ namespace ActorUdp.Specs.Remote.AkkaSettings;
 public sealed class NodeWarningsSpec : SettingsSpec
 {
     private const string Resolver = "akka.cluster.split-brain-resolver";
+    private const string Downing = "akka.cluster.downing-provider-class";
+    private const string Legacy = $"{Downing} = \"Akka.Cluster.SplitBrainResolver, Akka.Cluster\"";
+    private const string AutoDown = "akka.cluster.auto-down-unreachable-after";
 
     private static readonly (string Settings, string Message)[] _ofCluster =
     [
@@ -43,6 +46,7 @@ public sealed class NodeWarningsSpec : SettingsSpec
     [InlineData("actor-udp.tls.mode = use", false, "anyone can still send")]
     [InlineData($"{Tcp}.maximum-frame-size = 8 MiB, actor-udp.send-queue.overflow = 1 MiB", false, "if it has to wait")]
     [InlineData("actor-udp.fast-failover = on, akka.cluster.downing-provider-class = \"\"", true, "Keep the split-brain resolver")]
+    [InlineData(Legacy, true, "has no margin")]
     public async Task Other_nodes_log_theirs(string settings, bool isClustered, string message)
     {
         settings = Write("shop", Old) + settings;
@@ -58,6 +62,14 @@ public sealed class NodeWarningsSpec : SettingsSpec
     [InlineData($"{Resolver}.stable-after = 5 s, akka.cluster.downing-provider-class = \"\"", null)]
     [InlineData($"{Resolver}.stable-after = 5 s, akka.cluster.down-removal-margin = off", $"{Resolver}.stable-after")]
     [InlineData("akka.cluster.down-removal-margin = 2 s", "akka.cluster.down-removal-margin")]
+    [InlineData($"{Downing} = \"Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster\"", null)]
+    [InlineData($"{Legacy}, akka.cluster.down-removal-margin = 20 s", null)]
+    [InlineData($"{Legacy}, akka.cluster.down-removal-margin = 2 s", "akka.cluster.down-removal-margin")]
+    [InlineData($"{Legacy}, {Resolver}.stable-after = 30 s", Downing)]
+    [InlineData($"{Legacy}, akka.cluster.down-removal-margin = 0 s", Downing)]
+    [InlineData($"{Downing} = \"Akka.Cluster.AutoDowning, Akka.Cluster\", {AutoDown} = 10 s", Downing)]
+    [InlineData($"{Downing} = \"\", {AutoDown} = 10 s", AutoDown)]
+    [InlineData($"{Downing} = \"\", {AutoDown} = off", null)]
     public void The_margin_in_force_counts(string settings, string? key) =>
         Assert.Equal(key, Check(settings, isClustered: true).SingleOrDefault()?.Key);
 
