@@ -25,7 +25,7 @@ internal static class MessageMetrics
         meter.CreateObservableUpDownCounter(
             "actorudp.request.overdue", Of(report => report.Requests.Select(row => (row.Overdue, TagsOf(row)))),
             "{request}", $"Such calls that have been open for more than {MessageReport.OverdueSeconds} s.");
-        meter.CreateObservableUpDownCounter(
+        meter.CreateObservableGauge(
             "actorudp.request.time",
             OfRequests<double>("actorudp.percentile", row =>
                 row.RecentTimes.Count == 0 ? [] : [("50", row.RecentTimes.P50), ("99", row.RecentTimes.P99)]),
@@ -36,7 +36,7 @@ internal static class MessageMetrics
         meter.CreateObservableUpDownCounter(
             "actorudp.type.slow", OfRows(Type, report => report.Types, row => row.IsSlow ? 1 : 0),
             "{type}", "1 if a type of message falls back to Newtonsoft.Json.");
-        meter.CreateObservableUpDownCounter(
+        meter.CreateObservableGauge(
             "actorudp.message.largest", Of<long>(report => [(report.Largest?.Bytes ?? 0, [])]),
             "By", "The largest message that was sent recently.");
 

@@ -75,22 +75,23 @@ internal static class TransportMetrics
         Counter("actorudp.packet.sent", "{packet}", "Datagrams sent on connections to peers.", node => node.SendTotals.Read().Packets);
         Counter("actorudp.packet.lost", "{packet}", "Datagrams of these that were lost.", node => node.SendTotals.Read().Lost);
         Counter("actorudp.message.retransmitted", "By", "Bytes of messages that were sent again.", node => node.SendTotals.Read().Retransmitted);
-        Gauge("actorudp.queue.size", "By", "Messages that wait to be sent or confirmed.", "actorudp.queue.name", Queues);
-        Gauge("actorudp.message.unserialized", "{message}", "Messages of shard regions that wait for a serializer.", node =>
+        Amount("actorudp.queue.size", "By", "Messages that wait to be sent or confirmed.", "actorudp.queue.name", Queues);
+        Amount("actorudp.message.unserialized", "{message}", "Messages of shard regions that wait for a serializer.", node =>
             node.UnserializedMessages());
-        Gauge("actorudp.message.held", "{message}", "Messages for entities and singletons whose node doesn't respond.", node =>
+        Amount("actorudp.message.held", "{message}", "Messages for entities and singletons whose node doesn't respond.", node =>
             node.HeldMessages());
-        Gauge("actorudp.stream.waiting", "{stream}", "Streams and snapshots that wait for their turn.", "actorudp.stream.wait", node =>
-            By<StreamWaitReason>(node.Counters.WaitingStreams.Of));
-        Gauge("actorudp.peer.connected", "{peer}", "Peers that this node can send to.", "network.transport", Connected);
-        Gauge("actorudp.peer.disconnected", "{peer}", "Peers that don't answer.", node =>
+        Amount(
+            "actorudp.stream.waiting", "{stream}", "Streams and snapshots that wait for their turn.", "actorudp.stream.wait",
+            node => By<StreamWaitReason>(node.Counters.WaitingStreams.Of));
+        Amount("actorudp.peer.connected", "{peer}", "Peers that this node can send to.", "network.transport", Connected);
+        Amount("actorudp.peer.disconnected", "{peer}", "Peers that don't answer.", node =>
             node.Peers().Count(peer => !IsConnected(peer.Stats)));
-        Gauge("actorudp.peer.busy", "{peer}", "Peers whose process answers while their actors don't.", node => node.BusyPeers());
+        Amount("actorudp.peer.busy", "{peer}", "Peers whose process answers while their actors don't.", node => node.BusyPeers());
         Seconds("actorudp.stall.time", "Time in which the actors of this node couldn't run.", "actorudp.stall.cause", node =>
             By<StallCause>(node.Stalled.GetValueOrDefault).Skip(1));
         Seconds("actorudp.thread.busy.time", "Time in which a thread of the transport had work.", "actorudp.thread.name", node =>
             node.BusyThreads());
-        Gauge("actorudp.connection.inbound", "{connection}", "Connections from peers.", node => node.InboundConnections());
+        Amount("actorudp.connection.inbound", "{connection}", "Connections from peers.", node => node.InboundConnections());
         Counter(
             "actorudp.network.io", "By", "UDP payload.", Direction, node => [("transmit", node.Counters.BytesSent), ("receive", node.Counters.BytesReceived)]);
         Counter(
@@ -107,12 +108,12 @@ internal static class TransportMetrics
             ErrorType,
             node => [("send_failed", node.Counters.SendErrors), ("unreachable", node.Counters.NetworkErrors)]);
         Counter("actorudp.network.delayed", "{send}", "Sends that waited for a full send buffer.", node => node.Counters.SendsHeldBack);
-        Gauge("actorudp.tls.mode", "{node}", "1 for the mode of this node.", "actorudp.tls.mode.name", node =>
+        Amount("actorudp.tls.mode", "{node}", "1 for the mode of this node.", "actorudp.tls.mode.name", node =>
             node.Security.Modes);
-        Gauge("actorudp.tls.peers", "{peer}", "Connected peers by issuer; none: no TLS.", IssuerName, node =>
+        Amount("actorudp.tls.peers", "{peer}", "Connected peers by issuer; none: no TLS.", IssuerName, node =>
             node.Security.Peers);
-        Gauge("actorudp.tls.trusted", "{authority}", "1 for each trusted authority.", IssuerName, node => node.Security.Trusted);
-        Gauge("actorudp.tls.key.problems", "{problem}", "1 while key files don't apply as they are.", ErrorType, node =>
+        Amount("actorudp.tls.trusted", "{authority}", "1 for each trusted authority.", IssuerName, node => node.Security.Trusted);
+        Amount("actorudp.tls.key.problems", "{problem}", "1 while key files don't apply as they are.", ErrorType, node =>
             By<KeyProblem>(kind => kind == node.Security.Problem ? 1 : 0));
         OfExpiry("actorudp.tls.certificate.remaining", "Time until this node's chain expires.", expiry => expiry.Remaining);
         OfExpiry("actorudp.tls.certificate.lifetime", "Whole life of the certificate that expires first.", expiry =>
@@ -182,7 +183,7 @@ internal static class TransportMetrics
         members.Sum(member => (long)BitConverter.ToUInt32(SHA256.HashData(Encoding.UTF8.GetBytes(member))));
 
     private static void OfExpiry(string name, string description, Func<Expiry, TimeSpan> read) =>
-        _meter.CreateObservableUpDownCounter(
+        _meter.CreateObservableGauge(
             name,
             () => from node in _nodes.Keys
                   let expiry = node.Security.Expiry
@@ -252,12 +253,18 @@ internal static class TransportMetrics
             "s",
             description);
 
-    private static void Gauge(string name, string unit, string description, Func<MeteredNode, long> read) =>
+    /// <summary>A present value that collectors may add up over nodes and attributes.</summary>
+    private static void Amount(string name, string unit, string description, Func<MeteredNode, long> read) =>
         _meter.CreateObservableUpDownCounter(name, () => Measure(read), unit, description);
 
-    private static void Gauge(
+    private static void Amount(
         string name, string unit, string description, string attribute, Func<MeteredNode, IEnumerable<(string, long)>> read) =>
         _meter.CreateObservableUpDownCounter(name, () => Measure(attribute, read), unit, description);
+
+    /// <summary>A present value whose sum has no meaning.</summary>
+    private static void Gauge(
+        string name, string unit, string description, string attribute, Func<MeteredNode, IEnumerable<(string, long)>> read) =>
+        _meter.CreateObservableGauge(name, () => Measure(attribute, read), unit, description);
 
     private static IEnumerable<Measurement<long>> Measure(Func<MeteredNode, long> read) =>
         _nodes.Keys.Select(node => new Measurement<long>(read(node), new(NodeName, node.Name), new(NodeAddress, node.Address)));

@@ -111,7 +111,8 @@ public sealed class MetricsSpec : IDisposable
     private static string TypeOf(Instrument instrument) => instrument switch
     {
         Histogram<double> => "histogram",
-        ObservableUpDownCounter<long> or ObservableUpDownCounter<double> => "gauge",
+        ObservableGauge<long> or ObservableGauge<double> => "gauge",
+        ObservableUpDownCounter<long> or ObservableUpDownCounter<double> => "up-down counter",
         ObservableCounter<long> or ObservableCounter<double> or Counter<long> => "counter",
         _ => $"{instrument.GetType()}",
     };
