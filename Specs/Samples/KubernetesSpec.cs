@@ -50,14 +50,30 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
         var nodes = _manifest.OfType<V1Service>().Single(service => service.Spec.ClusterIP == "None");
         Assert.Equal(Set.Spec.ServiceName, nodes.Metadata.Name);
         Assert.True(nodes.Spec.PublishNotReadyAddresses);
-        Assert.Equal(["9000 TCP", "9000 UDP"], nodes.Spec.Ports.Select(port => $"{port.Port} {port.Protocol ?? "TCP"}"));
-        Assert.Equal(["8080 TCP", "9000 TCP", "9000 UDP"], Container.Ports.Select(port => $"{port.ContainerPort} {port.Protocol ?? "TCP"}"));
+        Assert.Equal(["9000 TCP"], nodes.Spec.Ports.Select(port => $"{port.Port} {port.Protocol ?? "TCP"}"));
+        Assert.Equal(["8080 TCP", "9000 TCP"], Container.Ports.Select(port => $"{port.ContainerPort} {port.Protocol ?? "TCP"}"));
         Assert.Equal(Set.Spec.Template.Metadata.Labels, Set.Spec.Selector.MatchLabels);
         Assert.All(_manifest.OfType<V1Service>(), service =>
         {
             Assert.Equal(Set.Spec.Template.Metadata.Labels, service.Spec.Selector);
             Assert.All(service.Spec.Ports, port => Assert.Contains(Container.Ports, other => port.TargetPort is null ? other.ContainerPort == port.Port : other.Name == port.TargetPort.Value));
         });
+    }
+
+    /// <summary><c>kubectl apply</c> and Helm 3 merge these lists by the number alone, and then lose entries.</summary>
+    [Fact]
+    public void No_service_or_container_lists_a_number_twice()
+    {
+        Assert.All(_manifest.OfType<V1Service>(), service => Assert.Distinct(service.Spec.Ports.Select(port => port.Port)));
+        Assert.Distinct(Container.Ports.Select(port => port.ContainerPort));
+    }
+
+    [Fact]
+    public void The_network_policy_lets_the_pods_use_both_protocols()
+    {
+        var rule = _manifest.OfType<V1NetworkPolicy>().Single().Spec.Ingress.Single(rule => rule.FromProperty is not null);
+
+        Assert.Equal(["9000 TCP", "9000 UDP"], rule.Ports.Select(port => $"{port.Port.Value} {port.Protocol ?? "TCP"}"));
     }
 
     [Fact]

@@ -11,9 +11,6 @@ spec:
   ports:
     - name: akka
       port: 9000
-    - name: akka-udp
-      port: 9000
-      protocol: UDP
 ---
 # Sends HTTP requests to the pods that are ready.
 apiVersion: v1
@@ -114,9 +111,6 @@ spec:
               containerPort: 8080
             - name: akka
               containerPort: 9000
-            - name: akka-udp
-              containerPort: 9000
-              protocol: UDP
           env:
             - name: POD_NAME
               valueFrom:
