@@ -311,10 +311,7 @@ internal static class AkkaTls
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var now = time.GetUtcNow();
-        using var certificate =
-            new CertificateRequest("CN=no certificate", key, HashAlgorithmName.SHA256).CreateSelfSigned(now.AddDays(-1), now.AddYears(10));
-
-        // Windows uses a key for TLS only if it was imported.
-        return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null, X509KeyStorageFlags.Exportable);
+        var request = new CertificateRequest("CN=no certificate", key, HashAlgorithmName.SHA256);
+        return KeyImport.ForTls(request.CreateSelfSigned(now.AddDays(-1), now.AddYears(10)));
     }
 }

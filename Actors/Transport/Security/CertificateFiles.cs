@@ -78,7 +78,7 @@ internal sealed class CertificateFiles
 
     private void AddPkcs12(byte[] bytes, string file)
     {
-        foreach (var certificate in X509CertificateLoader.LoadPkcs12Collection(bytes, _password))
+        foreach (var certificate in KeyImport.Run(store => X509CertificateLoader.LoadPkcs12Collection(bytes, _password, store)))
         {
             if (certificate.HasPrivateKey)
                 Candidates.Add((certificate, file));
@@ -112,7 +112,7 @@ internal sealed class CertificateFiles
                 }
                 catch (Exception e) when (e is CryptographicException or ArgumentException)
                 {
-                    problem = $"the private key in {keyFile} doesn't fit: {e.Message}";
+                    problem = $"the private key in {keyFile} doesn't fit: {KeyImport.Explain(e)}";
                 }
             }
 
@@ -127,18 +127,7 @@ internal sealed class CertificateFiles
     }
 
     private X509Certificate2 Pair(string certificate, string key) =>
-        ForTls(key.Contains("ENCRYPTED PRIVATE KEY-----", StringComparison.Ordinal)
+        KeyImport.ForTls(key.Contains("ENCRYPTED PRIVATE KEY-----", StringComparison.Ordinal)
             ? X509Certificate2.CreateFromEncryptedPem(certificate, key, _password)
             : X509Certificate2.CreateFromPem(certificate, key));
-
-    /// <summary>Takes a certificate whose key is only in memory, and returns one that TLS can use.</summary>
-    public static X509Certificate2 ForTls(X509Certificate2 pair)
-    {
-        if (!OperatingSystem.IsWindows())
-            return pair;
-
-        // Windows uses a key for TLS only if it was imported.
-        using (pair)
-            return X509CertificateLoader.LoadPkcs12(pair.Export(X509ContentType.Pkcs12), null, X509KeyStorageFlags.Exportable);
-    }
 }

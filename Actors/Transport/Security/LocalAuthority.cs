@@ -82,12 +82,7 @@ internal sealed class LocalAuthority : IDisposable
             notBefore ?? DateTimeOffset.UtcNow - _clockDifference,
             notAfter,
             RandomNumberGenerator.GetBytes(16));
-        if (OperatingSystem.IsLinux())
-            return certificate.CopyWithPrivateKey(key);
-
-        // Windows uses a key for TLS only if it was imported. That is slow.
-        using var withKey = certificate.CopyWithPrivateKey(key);
-        return X509CertificateLoader.LoadPkcs12(withKey.Export(X509ContentType.Pkcs12), null, X509KeyStorageFlags.Exportable);
+        return KeyImport.ForTls(certificate.CopyWithPrivateKey(key));
     }
 
     private static X509Extension? NamesOf(string[] hosts)

@@ -40,7 +40,7 @@ internal static class Secret
             throw new ConfigurationException($"{origin}: {problem}. It must contain a line that `actorudp secret` has printed");
         }
         X509Certificate2[] authorities = [.. lines.Select((line, index) => AuthorityOf(line, $"{origin}: entry {index + 1}"))];
-        var own = new NodeCertificate(Issue(authorities[0]), [], origin) { LastingKey = authorities[0] };
+        var own = new NodeCertificate(Issue(authorities[0], origin), [], origin) { LastingKey = authorities[0] };
         return (own, new([.. authorities.Select(authority => X509CertificateLoader.LoadCertificate(authority.RawData))]));
     }
 
@@ -78,11 +78,18 @@ internal static class Secret
         }
     }
 
-    private static X509Certificate2 Issue(X509Certificate2 authority)
+    private static X509Certificate2 Issue(X509Certificate2 authority, string origin)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var issued = new CertificateRequest("CN=node", key, HashAlgorithmName.SHA256)
             .Create(authority, _from.AddDays(1), _until.AddDays(-1), RandomNumberGenerator.GetBytes(12));
-        return CertificateFiles.ForTls(issued.CopyWithPrivateKey(key));
+        try
+        {
+            return KeyImport.ForTls(issued.CopyWithPrivateKey(key));
+        }
+        catch (CryptographicException e)
+        {
+            throw new ConfigurationException($"{origin}: {KeyImport.Explain(e)}", e);
+        }
     }
 }
