@@ -5,10 +5,12 @@ using Xunit.Sdk;
 
 namespace ActorUdp.Platforms;
 
-/// <summary>Runs the specs of sockets and security in this process.</summary>
+/// <summary>Runs the specs of sockets, security and open files in this process.</summary>
 internal static class SpecRunner
 {
-    private static readonly string[] _namespaces = ["ActorUdp.Specs.Transport.Sockets.", "ActorUdp.Specs.Transport.Security."];
+    private static readonly string[] _namespaces =
+        ["ActorUdp.Specs.Transport.Sockets.", "ActorUdp.Specs.Transport.Security.", ".Streams.OpenFileSpec."];
+
     private static readonly TimeSpan _limit = TimeSpan.FromMinutes(5);
 
     /// <param name="platform">The runtime identifier, for <see cref="EmulatorLimits"/>.</param>

@@ -144,7 +144,7 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
         {
             // Windows can't move open files.
             flushes.Finish();
-            File.Move(IncompletePathOf(files[_complete]), PathOf(files[_complete]), overwrite: true);
+            FileRename.Replace(IncompletePathOf(files[_complete]), PathOf(files[_complete]));
         }
         _isBegun = false;
         _complete++;

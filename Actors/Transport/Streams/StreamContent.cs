@@ -45,7 +45,9 @@ internal sealed class FileContent : StreamContent
     public FileContent(string path)
     {
         _path = path;
-        _handle = File.OpenHandle(path, options: FileOptions.SequentialScan);
+
+        // Otherwise, Windows refuses a file that has a writer, and keeps writers out. FindChange notices what they do.
+        _handle = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete, options: FileOptions.SequentialScan);
         if (HasNoLength(_handle))
         {
             _handle.Dispose();

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using ActorUdp.Cli.Console;
 using ActorUdp.Security;
+using ActorUdp.Streams;
 
 namespace ActorUdp.Cli.Certificates;
 
@@ -53,11 +54,8 @@ internal sealed class NodeFolder(string path)
     {
         if (path is null)
             return null;
-        using var certificate = X509Certificate2.CreateFromPem(
-            PemFile.Read(System.IO.Path.Combine(path, CertificateFile)), PemFile.Read(System.IO.Path.Combine(path, KeyFile)));
-
-        // Windows uses a key for TLS only if it was imported.
-        return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null);
+        return KeyImport.ForTls(X509Certificate2.CreateFromPem(
+            PemFile.Read(System.IO.Path.Combine(path, CertificateFile)), PemFile.Read(System.IO.Path.Combine(path, KeyFile))));
     }
 
     /// <summary>The host names and IP addresses in a certificate.</summary>
@@ -80,6 +78,6 @@ internal sealed class NodeFolder(string path)
         var next = System.IO.Path.Combine(path, NextKeyFile);
         SecretFile.Write(next, LocalAuthority.ExportKeyPem(certificate), isSecret: true);
         SecretFile.Write(System.IO.Path.Combine(path, CertificateFile), LocalAuthority.ExportPem(certificate));
-        File.Move(next, System.IO.Path.Combine(path, KeyFile), overwrite: true);
+        FileRename.Replace(next, System.IO.Path.Combine(path, KeyFile));
     }
 }

@@ -1,3 +1,5 @@
+using ActorUdp.Streams;
+
 namespace ActorUdp.Cli.Certificates;
 
 /// <summary>
@@ -24,6 +26,6 @@ internal static class SecretFile
             writer.Flush();
             ((FileStream)writer.BaseStream).Flush(flushToDisk: true);
         }
-        File.Move(temporary, path, overwrite: true);
+        FileRename.Replace(temporary, path);
     }
 }

@@ -1,12 +1,23 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 
 namespace ActorUdp.Streams;
 
-/// <summary>Renames files without replacing others.</summary>
+/// <summary>Renames files. On Windows, it waits while another program has one open, as a virus scanner does.</summary>
 internal static partial class FileRename
 {
     // EEXIST, on all Unix systems.
     private const int Exists = 17;
+
+    // The HRESULT for ERROR_SHARING_VIOLATION.
+    private const int SharingViolation = unchecked((int)0x80070020);
+
+    // Windows doesn't tell when the other program closes the file.
+    private static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(10);
+
+    /// <summary>Renames a file, and replaces one that has the new name.</summary>
+    public static void Replace(string path, string newPath) => Move(path, newPath, overwrite: true);
 
     /// <summary>
     /// Renames a file unless the new name exists. Of several threads or processes that choose the same name at the same time, only one succeeds.
@@ -20,7 +31,7 @@ internal static partial class FileRename
         {
             try
             {
-                File.Move(path, newPath, overwrite: false);
+                Move(path, newPath, overwrite: false);
                 return true;
             }
             catch (IOException) when (Path.Exists(newPath))
@@ -51,7 +62,7 @@ internal static partial class FileRename
         }
         try
         {
-            File.Move(path, newPath, overwrite: true);
+            Replace(path, newPath);
             return true;
         }
         catch
@@ -60,6 +71,27 @@ internal static partial class FileRename
             throw;
         }
     }
+
+    private static void Move(string path, string newPath, bool overwrite)
+    {
+        var start = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                File.Move(path, newPath, overwrite);
+                return;
+            }
+            catch (Exception e) when (MayBeOpen(e) && Stopwatch.GetElapsedTime(start) < _patience)
+            {
+                Thread.Sleep(_pause);
+            }
+        }
+    }
+
+    // If the open file is the one to replace, Windows denies the access.
+    private static bool MayBeOpen(Exception thrown) =>
+        OperatingSystem.IsWindows() && thrown is UnauthorizedAccessException or IOException { HResult: SharingViolation };
 
     // The file has its new name, so the result is a success. The owner of the old one removes that, too.
     private static void TryDelete(string path)
