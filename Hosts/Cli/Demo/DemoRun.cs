@@ -26,6 +26,7 @@ internal sealed class DemoRun : IDisposable
     // Requests beside large messages take milliseconds, or tenths of a second if other programs use the processors.
     private static readonly TimeSpan _requestLimit = TimeSpan.FromSeconds(1);
 
+    private readonly DemoCrash _crash = DemoCrash.OfThisSystem;
     private readonly DemoReport _report;
     private readonly ProcessCluster _cluster;
     private readonly Member _a;
@@ -40,7 +41,7 @@ internal sealed class DemoRun : IDisposable
     public DemoRun(DemoReport report, CancellationToken cancelled)
     {
         _report = report;
-        _cluster = new ProcessCluster(DemoHost.Options(heartbeatPause: 3, "actor-udp.fast-failover = on"), cancelled, hasLedger: true);
+        _cluster = new ProcessCluster(DemoHost.Options(heartbeatPause: 3, _crash.Setting), cancelled, hasLedger: true);
         _a = _cluster.Add("A");
         _b = _cluster.Add("B");
         _c = _cluster.Add("C", options => options with { UsesActorUdp = false });
@@ -63,7 +64,7 @@ internal sealed class DemoRun : IDisposable
             await _report.StepAsync("Start the cluster. A and B use ActorUdp, C Akka's own transport (DotNetty).", StartAsync);
             await _report.StepAsync("Upgrade C to ActorUdp while the cluster works.", UpgradeAsync);
             await _report.StepAsync("Send messages of 10 MB from A to B.", SendLargeAsync);
-            await _report.StepAsync("Kill A (kill -9), with fast failover on. Without it, Akka would wait for nearly 50 s.", KillAsync);
+            await _report.StepAsync(_crash.Title, KillAsync);
             var comparisonStarted = _comparison.StartAsync();
             await _report.StepAsync("Start A again.", RestartAsync);
             await _report.StepAsync("Compare the speed with DotNetty: records to sharded entities.", async () =>
@@ -85,7 +86,7 @@ internal sealed class DemoRun : IDisposable
             All steps succeeded, in {Human.Duration(_report.Time)}. What this run has measured, on {Environment.ProcessorCount} cores:
             - With DotNetty, a request with a record took {_comparison.RecordRatio:0.0} times as much processor time, and one with a byte array {_comparison.BytesRatio:0.0} times.
               That was over loopback, before .NET had optimized all code. `./actorudp compare` measures more exactly.
-            - A crash interrupted requests for {_interruption} (actor-udp.fast-failover = on), and lost {_lost}.
+            - A crash interrupted requests for {_interruption} ({_crash.Setting}), and lost {_lost}.
             - A deployment lost {_comparison.Lost}.
 
             To switch your cluster, call WithActorUdp(), and restart one node after the other. Your actors stay as they are.
