@@ -68,7 +68,7 @@ internal sealed class TransportEntrance(
     public Features FeaturesWith(UdpSettings settings) =>
         Features.Liveness | Features.Barriers | Features.SuspectLists
         | (encoder.AcceptsFormats ? Features.Formats : Features.None)
-        | (settings.Traces ? Features.ActorTraces | Features.UnsampledTraces : Features.None)
+        | (settings.Traces ? Features.ActorTraces | Features.UnsampledTraces | Features.TraceFlags : Features.None)
         | (cluster?.Prepare(settings) ?? Features.None);
 
     public ulong UidFrom(ulong random) => new AkkaUid(AddressUidExtension.Uid(local.System)).Extend(random);

@@ -55,6 +55,9 @@ internal enum Features
     /// <summary>The listener needs a system call for each datagram.</summary>
     NoBatches = 0x4000,
 
+    /// <summary>The trace of an Akka message may end with W3C's further flags.</summary>
+    TraceFlags = 0x8000,
+
     /// <summary>The bits that <see cref="HandshakeField.Features"/> carries.</summary>
     Further = ~0x1FF,
 

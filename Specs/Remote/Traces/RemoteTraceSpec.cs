@@ -60,6 +60,27 @@ public sealed class RemoteTraceSpec(TracedNodes nodes) : NodesSpec
         Assert.Equal("Zoë", spans[1].GetTagItem("tenant"));
     }
 
+    /// <summary>The numbers are the lengths of the entries. W3C removes those above 128 first, then those at the end.</summary>
+    [Theory]
+    [InlineData(new[] { 255, 256 }, new[] { 255, 256 })]
+    [InlineData(new[] { 256, 256 }, new[] { 256 })]
+    [InlineData(new[] { 200, 10, 201, 20, 202, 30 }, new[] { 200, 10, 201, 20, 30 })]
+    [InlineData(new[] { 120, 129, 128, 121, 122, 123, 10 }, new[] { 120, 128, 121, 122 })]
+    public async Task A_long_tracestate_loses_whole_entries(int[] sent, int[] arriving)
+    {
+        var echo = await Remote(nodes.B, Props.Create<RemoteNode.EchoActor>());
+        var request = Spans.Request(() =>
+        {
+            Activity.Current!.TraceStateString = StateOf(sent);
+            echo.Tell(1, nodes.A.Probe());
+        });
+
+        var span = Assert.Single(await nodes.Spans.Chain(request, "process EchoActor"));
+        Assert.Equal(StateOf(arriving), span.TraceStateString);
+
+        static string StateOf(int[] lengths) => string.Join(',', lengths.Select(length => $"v{length}=".PadRight(length, 'x')));
+    }
+
     [Fact]
     public async Task A_request_that_is_not_sampled_keeps_its_context_and_has_no_spans()
     {

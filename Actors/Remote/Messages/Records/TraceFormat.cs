@@ -5,14 +5,12 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// The trace that precedes the record of a message. docs/internals/wire.md describes the format. The format is frozen.
+/// The trace that precedes the record of a message. docs/internals/wire.md describes the format. Existing fields are frozen.
 /// </summary>
 internal static class TraceFormat
 {
-    /// <summary>
-    /// The longest <c>tracestate</c>, and the most items and bytes of baggage, that W3C requires to be passed on.
-    /// </summary>
-    public const int MaximumState = 512, MaximumItems = 64, MaximumBaggage = 8_192;
+    /// <summary>The most items and bytes of baggage that W3C requires to be passed on.</summary>
+    public const int MaximumItems = 64, MaximumBaggage = 8_192;
 
     private const int TraceIdLength = 16;
     private const int SpanIdLength = 8;
@@ -21,15 +19,24 @@ internal static class TraceFormat
     // In the byte of the depth.
     private const int UnsampledBit = 0x80;
 
+    // The flags follow the baggage, as an empty key and a byte. W3C requires that unknown ones are cleared.
+    private const byte EmptyKey = 0;
+    private const int FlagsLength = 2;
+    private const ActivityTraceFlags FurtherFlags = ActivityTraceFlags.RandomTraceId;
+
     // Each text has a length of at most two bytes.
-    private const int MaximumLength = FixedLength + MaximumState + MaximumBaggage + (2 * (1 + (2 * MaximumItems)));
+    private const int MaximumWithoutBaggage = FixedLength + 2 + TraceState.MaximumLength + FlagsLength;
+    private const int MaximumLength = MaximumWithoutBaggage + MaximumBaggage + (2 * 2 * MaximumItems);
 
     /// <summary>An upper limit for the bytes that <see cref="Write"/> writes.</summary>
     public static int RoomFor(MessageTrace trace) =>
-        1 + sizeof(ushort) + (trace.Baggage.Length > 0 ? MaximumLength : FixedLength + 2 + MaximumState);
+        1 + sizeof(ushort) + (trace.Baggage.Length > 0 ? MaximumLength : MaximumWithoutBaggage);
 
     /// <summary>Writes the kind and the trace. It leaves out what exceeds the limits.</summary>
-    public static void Write(ref SpanWriter writer, MessageTrace trace)
+    /// <param name="writer">The target.</param>
+    /// <param name="trace">The trace.</param>
+    /// <param name="allowsFlags">Whether the receiver has <see cref="Features.TraceFlags"/>. Others ignore the trace.</param>
+    public static void Write(ref SpanWriter writer, MessageTrace trace, bool allowsFlags = false)
     {
         writer.WriteByte((byte)WireRecordKind.Traced);
         var length = writer.Reserve(sizeof(ushort));
@@ -37,7 +44,7 @@ internal static class TraceFormat
         trace.Parent.TraceId.CopyTo(writer.Reserve(TraceIdLength));
         trace.Parent.SpanId.CopyTo(writer.Reserve(SpanIdLength));
         writer.WriteByte((byte)(trace.Depth | (trace.IsSampled ? 0 : UnsampledBit)));
-        WriteText(ref writer, trace.Parent.TraceState is { } state && IsValidState(state) ? state : "");
+        WriteText(ref writer, TraceState.Fit(trace.Parent.TraceState));
         (var items, var bytes) = (0, 0);
         foreach ((var key, var value) in trace.Baggage)
         {
@@ -47,6 +54,12 @@ internal static class TraceFormat
             (items, bytes) = (items + 1, bytes + size);
             WriteText(ref writer, key);
             WriteText(ref writer, value ?? "");
+        }
+        var flags = trace.Parent.TraceFlags & FurtherFlags;
+        if (allowsFlags && flags != ActivityTraceFlags.None)
+        {
+            writer.WriteByte(EmptyKey);
+            writer.WriteByte((byte)flags);
         }
         new SpanWriter(length).WriteUInt16((ushort)(writer.Position - start));
     }
@@ -63,27 +76,25 @@ internal static class TraceFormat
         var state = ReadText(ref reader, ref total);
         total = 0;
         List<KeyValuePair<string, string?>>? baggage = null;
-        while (!reader.Failed && !reader.Rest.IsEmpty)
+        while (!reader.Failed && reader.Rest is not ([] or [EmptyKey, _]))
         {
             (baggage ??= []).Add(new(ReadText(ref reader, ref total), ReadText(ref reader, ref total)));
             if (baggage.Count > MaximumItems || total > MaximumBaggage || baggage[^1].Key.Length == 0)
                 return null;
         }
-        if (reader.Failed || !IsValidState(state) || !trace.ContainsAnyExcept((byte)0) || !span.ContainsAnyExcept((byte)0))
+        if (reader.Failed || !TraceState.IsValid(state) || !trace.ContainsAnyExcept((byte)0) || !span.ContainsAnyExcept((byte)0))
             return null;
         var depth = bytes[FixedLength - 1];
+        var sampled = depth < UnsampledBit ? ActivityTraceFlags.Recorded : ActivityTraceFlags.None;
+        var flags = reader.Rest is [EmptyKey, var further] ? (ActivityTraceFlags)further & FurtherFlags : ActivityTraceFlags.None;
         var parent = new ActivityContext(
             ActivityTraceId.CreateFromBytes(trace),
             ActivitySpanId.CreateFromBytes(span),
-            depth < UnsampledBit ? ActivityTraceFlags.Recorded : ActivityTraceFlags.None,
+            sampled | flags,
             state.Length == 0 ? null : state,
             isRemote: true);
         return new MessageTrace(parent, baggage?.ToArray() ?? [], Math.Min(depth & ~UnsampledBit, MessageTrace.MaximumDepth));
     }
-
-    // HTTP clients copy it into a header.
-    private static bool IsValidState(string state) =>
-        state.Length <= MaximumState && !state.Replace('\t', ' ').AsSpan().ContainsAnyExceptInRange(' ', '~');
 
     private static void WriteText(ref SpanWriter writer, string text)
     {
