@@ -2,6 +2,7 @@ using System.Collections;
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Akka.Actor;
+using Akka.Dispatch;
 using Akka.Event;
 using Shop.Fast;
 
@@ -67,7 +68,7 @@ public sealed class Desk : UntypedActor
 }
 
 /// <summary>Prints errors, and warnings that a fast format or a feature is off. A busy machine causes other warnings.</summary>
-public sealed class Warnings : ReceiveActor
+public sealed class Warnings : ReceiveActor, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
 {
     public Warnings()
     {

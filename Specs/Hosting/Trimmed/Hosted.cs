@@ -42,7 +42,8 @@ await using var network = new SimulatedNetwork(1, SimulatedTime.Virtual);
 var (server, client) = (network.CreateHost("server", SetUp), network.CreateHost("client", SetUp));
 await network.Until(Task.WhenAll(server.Started, client.Started), Desk.Patience);
 var desk = client.System.ActorSelection($"{((ExtendedActorSystem)server.System).Provider.DefaultAddress}/user/desk");
-await client.Run(async () => Console.WriteLine($"TestKit delivers: {await desk.Ask<string>("tea", Desk.Patience)}"));
+var asking = client.Run(async () => Console.WriteLine($"TestKit delivers: {await desk.Ask<string>("tea", Desk.Patience)}"));
+await network.Until(asking, Desk.Patience);
 
 static void SetUp(IServiceCollection services) => services.AddAkka("shop", akka => akka
     .WithRemoting("localhost", 0).WithActorUdp().WithActors((system, _) => system.ActorOf(Props.Create<Desk>(), "desk")));
