@@ -10,6 +10,9 @@ internal static class JsonInternals
     // AkkaJsonSerializer replaces its value.
     private const string SerializerKey = "akka.actor.serializers.json";
 
+    /// <summary>Whether compiled code is known to write and read the same as the application's Newtonsoft.Json.</summary>
+    public static bool HasTestedNewtonsoft => typeof(JsonConvert).Assembly.GetName().Version?.Major is 13 or 14;
+
     /// <summary>Whether a type is Akka's converter for numbers and references.</summary>
     public static bool IsConverter(Type type) =>
         type.DeclaringType == typeof(NewtonSoftJsonSerializer) && type.IsAssignableTo(typeof(JsonConverter));
@@ -24,8 +27,8 @@ internal static class JsonInternals
             $"a converter inside {nameof(NewtonSoftJsonSerializer)}",
             () => Array.Exists(typeof(NewtonSoftJsonSerializer).GetNestedTypes(AkkaEntry.Any), IsConverter)),
         AkkaEntry.That(
-            $"a {nameof(DefaultContractResolver)} of Newtonsoft.Json 13 inside {nameof(NewtonSoftJsonSerializer)}",
-            () => typeof(JsonConvert).Assembly.GetName().Version?.Major == 13 && Array.Exists(
+            $"a {nameof(DefaultContractResolver)} of Newtonsoft.Json 13 or 14 inside {nameof(NewtonSoftJsonSerializer)}",
+            () => HasTestedNewtonsoft && Array.Exists(
                 typeof(NewtonSoftJsonSerializer).GetNestedTypes(AkkaEntry.Any),
                 typeof(DefaultContractResolver).IsAssignableFrom)),
 

@@ -61,8 +61,7 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
                 Settings.Converters[i] = new UnionConverter();
         }
         _numbers = Settings.Converters.OfType<NumberConverter>().LastOrDefault();
-        var isTested = typeof(JsonConvert).Assembly.GetName().Version?.Major is 13 or 14;
-        if (isTested && Settings.ContractResolver is DefaultContractResolver akkas)
+        if (JsonInternals.HasTestedNewtonsoft && Settings.ContractResolver is DefaultContractResolver akkas)
         {
             Settings.ContractResolver = ((JsonSerializer)Serializer).ContractResolver = _resolver = new WatchedResolver(akkas);
             _message = new JsonSlot(new JsonFormats(akkas, patience, Waits), typeof(object));
