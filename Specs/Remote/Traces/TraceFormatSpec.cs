@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using ActorUdp.Protocol.Wire;
 using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.Specs.Remote;
