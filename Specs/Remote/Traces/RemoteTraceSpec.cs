@@ -92,8 +92,25 @@ public sealed class RemoteTraceSpec(TracedNodes nodes) : NodesSpec
         runner.Tell(new Action(() => there.Tell("back", inside)));
 
         var context = await probe.ExpectMsgAsync<ActivityContext>(TracedNodes.Timeout);
-        Assert.Equal((request.TraceId, ActivityTraceFlags.None), (context.TraceId, context.TraceFlags));
+        Assert.Equal((request.TraceId, ActivityTraceFlags.RandomTraceId), (context.TraceId, context.TraceFlags));
         Assert.Empty(nodes.Spans.Of(request));
+    }
+
+    [Theory]
+    [InlineData("00")]
+    [InlineData("01")]
+    [InlineData("02")]
+    [InlineData("03")]
+    public async Task The_flags_of_a_request_arrive_as_they_are(string flags)
+    {
+        var probe = nodes.A.Probe();
+        var there = await Remote(nodes.B, Props.Create<FlagsReporter>());
+        var parent = $"00-{ActivityTraceId.CreateRandom()}-{ActivitySpanId.CreateRandom()}-{flags}";
+        using var request = new Activity("request").SetParentId(parent).Start();
+
+        there.Tell("flags?", probe);
+
+        Assert.Equal(flags, await probe.ExpectMsgAsync<string>(TracedNodes.Timeout));
     }
 
     [Fact]
@@ -284,6 +301,12 @@ public sealed class RemoteTraceSpec(TracedNodes nodes) : NodesSpec
     {
         protected override void OnReceive(object message) =>
             Activity.Current!.AddTag("tenant", Activity.Current.GetBaggageItem("tenant"));
+    }
+
+    /// <summary>Answers with the end of the header <c>traceparent</c> that an HTTP client would send.</summary>
+    internal sealed class FlagsReporter : UntypedActor
+    {
+        protected override void OnReceive(object message) => Sender.Tell(Activity.Current!.Id![^2..]);
     }
 
     internal sealed class Countdown : ReceiveActor

@@ -36,7 +36,7 @@ internal static class TraceFormat
     /// <param name="writer">The target.</param>
     /// <param name="trace">The trace.</param>
     /// <param name="allowsFlags">Whether the receiver has <see cref="Features.TraceFlags"/>. Others ignore the trace.</param>
-    public static void Write(ref SpanWriter writer, MessageTrace trace, bool allowsFlags = false)
+    public static void Write(ref SpanWriter writer, MessageTrace trace, bool allowsFlags)
     {
         writer.WriteByte((byte)WireRecordKind.Traced);
         var length = writer.Reserve(sizeof(ushort));

@@ -123,7 +123,7 @@ internal static class WireRecordWriter
         var rented = maximum > StackLimit ? ArrayPool<byte>.Shared.Rent(maximum) : null;
         var message = new MessageWriter(link, lane, rented ?? stackalloc byte[StackLimit]) { IsOverhead = isOverhead };
         if (trace is not null)
-            TraceFormat.Write(ref message.Head, trace);
+            TraceFormat.Write(ref message.Head, trace, terms.Allows(Features.TraceFlags));
         var result = message.Epoch == terms.Epoch ? Write(record, ref message, terms) : SendResult.StaleEpoch;
         if (rented is not null)
             ArrayPool<byte>.Shared.Return(rented);
