@@ -5,10 +5,12 @@ namespace ActorUdp.Remote.HandOff;
 /// <summary>
 /// Applies the <see cref="Intake{TActor}"/> to entities or singletons during one wait for them. Owned by that wait.
 /// </summary>
-internal sealed class Intakes(LossReports reports)
+/// <param name="reports">Gets the losses.</param>
+/// <param name="mayPause">Whether the stop message follows this wait. Its owner must then call <see cref="End"/>.</param>
+internal sealed class Intakes(LossReports reports, bool mayPause)
 {
     private readonly Families<IActorRef> _families = ActorInternals.Watch();
-    private readonly Dictionary<IActorRef, (Intake<IActorRef> Rule, WaitingRequests Requests)> _intakes = [];
+    private readonly Dictionary<IActorRef, (Intake<IActorRef> Rule, WaitingRequests Requests, WritePause Pause)> _intakes = [];
 
     /// <param name="head">An entity or singleton.</param>
     /// <param name="until">When it will be stopped, in nanoseconds.</param>
@@ -24,10 +26,22 @@ internal sealed class Intakes(LossReports reports)
         foreach (var actor in Unwrap(head))
         {
             if (!_intakes.TryGetValue(actor, out var intake))
-                _intakes[actor] = intake = (new(_families, actor), new(actor));
-            if (intake.Rule.IsClosed(until, now))
+                _intakes[actor] = intake = (new(_families, actor), new(actor), new(actor));
+            intake.Rule.Look(until, intake.Pause.IsOn, now);
+            if (intake.Rule.DropsStash)
                 intake.Requests.Drop(count => Report(actor, parent, count));
+            if (mayPause && intake.Rule.Pauses)
+                intake.Pause.Continue();
+            else
+                intake.Pause.End();
         }
+    }
+
+    /// <summary>The wait is over, so no actor pauses any more.</summary>
+    public void End()
+    {
+        foreach (var intake in _intakes.Values)
+            intake.Pause.End();
     }
 
     private static IEnumerable<IActorRef> Unwrap(IActorRef actor) =>

@@ -81,7 +81,11 @@ internal sealed class ShardFilter(
         Drain(now);
     }
 
-    protected override void GiveUp() => _passivating.ForEach(one => one.Entity.Tell(PoisonPill.Instance, Self));
+    protected override void GiveUp()
+    {
+        _intakes?.End();
+        _passivating.ForEach(one => one.Entity.Tell(PoisonPill.Instance, Self));
+    }
 
     protected override bool PassesAside(in Envelope envelope)
     {
@@ -120,6 +124,7 @@ internal sealed class ShardFilter(
         var mayWait = waited < leave.DrainTime && MayDrain();
         if (mayWait && Waits(kept - KeptBehindEndlessBacklogs(), now))
             return;
+        _intakes?.End();
         _hasTimedOut = kept > 0;
         var problem = $"Shard {Id} must move, but hasn't passed all messages to its entities";
         if (_hasTimedOut)
@@ -153,7 +158,7 @@ internal sealed class ShardFilter(
             {
                 waits = true;
                 if (!leave.WaitsLong)
-                    (_intakes ??= new(reports)).Limit(entity, until: _since!.Value + leave.DrainTime, now);
+                    (_intakes ??= new(reports, mayPause: true)).Limit(entity, until: _since!.Value + leave.DrainTime, now);
             }
             else if (kept == 0)
             {

@@ -14,16 +14,23 @@ internal sealed class WaitingRequests
     public WaitingRequests(IActorRef actor)
     {
         _actor = actor;
-        RunInActor(cell =>
+        RunIn(actor, cell =>
         {
             var waiting = ActorInternals.StashedBy(cell).SelectMany(stash => stash).Concat(ActorInternals.MailOf(cell));
             _messages.UnionWith(waiting.Where(IsRequest).Select(envelope => envelope.Message));
         });
     }
 
+    /// <summary>Does work on an actor's thread, between two of its messages.</summary>
+    public static void RunIn(IActorRef actor, Action<ActorCell> work)
+    {
+        if (actor is ActorRefWithCell { Underlying: ActorCell { IsTerminated: false } cell })
+            _ = Task.Factory.StartNew(() => work(cell), CancellationToken.None, TaskCreationOptions.None, cell.TaskScheduler);
+    }
+
     /// <summary>Makes dead letters of those that are in a stash now.</summary>
     /// <param name="onDropped">Gets their number, unless there were none.</param>
-    public void Drop(Action<int> onDropped) => RunInActor(cell =>
+    public void Drop(Action<int> onDropped) => RunIn(_actor, cell =>
     {
         List<Envelope> dropped = [.. ActorInternals.StashedBy(cell).SelectMany(TakeFrom)];
         var letters = cell.System.DeadLetters;
@@ -56,11 +63,5 @@ internal sealed class WaitingRequests
         var sender = SenderOf(envelope);
         var isOfFamily = _actor.Equals(sender) || ActorInternals.AncestorsOf(sender).Contains(_actor);
         return !isOfFamily && !ActorInternals.IsOfAkka(envelope.Message.GetType());
-    }
-
-    private void RunInActor(Action<ActorCell> work)
-    {
-        if (_actor is ActorRefWithCell { Underlying: ActorCell { IsTerminated: false } cell })
-            _ = Task.Factory.StartNew(() => work(cell), CancellationToken.None, TaskCreationOptions.None, cell.TaskScheduler);
     }
 }

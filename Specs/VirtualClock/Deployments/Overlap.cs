@@ -15,7 +15,14 @@ internal sealed record OverlapEvent(double After, Change Change, string Node)
 /// <param name="Await">The first step of a plain entity; 0: the entity is persistent, and stores the order.</param>
 /// <param name="Child">The second step, which a child takes.</param>
 /// <param name="Lead">The time from the orders to the leave.</param>
-internal sealed record Backlog(int Orders, int Await, int Child, int Lead);
+internal sealed record Backlog(int Orders, int Await, int Child, int Lead)
+{
+    /// <summary>Whether a persistent entity starts a child for each order, instead of giving all to one.</summary>
+    public bool HasManyChildren { get; init; }
+
+    /// <summary>Whether the orders wait in a field of a persistent entity, instead of its stash.</summary>
+    public bool WaitsInField { get; init; }
+}
 
 /// <summary>An application, and changes of its cluster that may overlap. Times are seconds.</summary>
 /// <param name="Workers">The oldest first. The lowest name is the leader.</param>
@@ -43,7 +50,7 @@ internal sealed record Overlap(string[] Workers, OverlapEvent[] Events)
         var random = Draws.For(seed, nameof(Overlap));
         string[] workers = [.. "abcde".Take(random.Next(4, 6)).Select(letter => $"{letter}")];
         random.Shuffle(workers);
-        return new(workers, [.. DrawEvents(random, workers)])
+        var overlap = new Overlap(workers, [.. DrawEvents(random, workers)])
         {
             SingletonStop = random.Next(2) * 5 * random.NextDouble(),
             OwnTask = random.Next(4) == 0 ? 8 * random.NextDouble() : 0,
@@ -52,6 +59,10 @@ internal sealed record Overlap(string[] Workers, OverlapEvent[] Events)
             RemembersEntities = random.Next(4) == 0,
             WithDotNetty = random.Next(5) == 0 ? random.GetItems(workers, 2) : [],
         };
+        if (overlap.Backlog is not { } backlog)
+            return overlap;
+        backlog = backlog with { HasManyChildren = random.Next(3) == 0, WaitsInField = random.Next(4) == 0 };
+        return overlap with { Backlog = backlog };
     }
 
     public override string ToString()

@@ -73,9 +73,10 @@ internal sealed class Books(SimulatedNetwork network)
 }
 
 /// <summary>An entity that stores each message. It gives an order to its child afterwards.</summary>
-internal sealed class Account(Books books, int childTime) : UntypedPersistentActor
+internal sealed class Account(Books books, Backlog? backlog) : UntypedPersistentActor
 {
     private IActorRef? _cashier;
+    private int _orders;
 
     public override string PersistenceId => Self.Path.ToStringWithoutAddress();
 
@@ -89,8 +90,32 @@ internal sealed class Account(Books books, int childTime) : UntypedPersistentAct
     {
         if (message is Entry entry)
             Persist("entry", _ => books.OnProcessed(entry));
+        else if (message is Order && backlog!.WaitsInField)
+            Keep();
         else if (message is Order)
-            Persist("order", _ => Cashier.Begin(_cashier ??= Context.ActorOf(Props.Create<Cashier>(books, childTime)), books));
+            Persist("order", _ => Pay());
+    }
+
+    private void Keep()
+    {
+        _orders++;
+        if (_orders == 1)
+            StoreNext();
+    }
+
+    private void StoreNext() => PersistAsync("order", _ =>
+    {
+        Pay();
+        _orders--;
+        if (_orders > 0)
+            StoreNext();
+    });
+
+    private void Pay()
+    {
+        if (_cashier is null || backlog!.HasManyChildren)
+            _cashier = Context.ActorOf(Props.Create<Cashier>(books, backlog!.Child));
+        Cashier.Begin(_cashier, books);
     }
 }
 

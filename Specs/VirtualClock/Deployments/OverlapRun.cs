@@ -213,7 +213,7 @@ internal sealed class OverlapRun(Overlap overlap, SimulatedNetwork network)
     private async Task StartWorker(ActorSystem system)
     {
         var (sharding, settings) = (ClusterSharding.Get(system), ClusterShardingSettings.Create(system));
-        var account = Props.Create<Account>(_books, overlap.Backlog?.Child ?? 0);
+        var account = Props.Create(() => new Account(_books, overlap.Backlog));
         await sharding.StartAsync("accounts", account, settings, NewExtractor());
         var orders = overlap.Backlog is { Await: > 0 } ? Props.Create<Clerk>(_books, overlap.Backlog) : account;
         if (overlap.Backlog is not null)

@@ -34,6 +34,27 @@ public sealed class OverlapsSpec(ITestOutputHelper output)
     }
 
     [Theory]
+    [InlineData(1_500, true, false, 2)]
+    [InlineData(200, false, true, 4)]
+    public async Task A_quick_entity_does_not_pile_up_jobs_at_slow_children(
+        int child, bool hasManyChildren, bool waitsInField, int extra)
+    {
+        var backlog = new Backlog(Orders: 16, Await: 0, child, Lead: 50)
+        {
+            HasManyChildren = hasManyChildren,
+            WaitsInField = waitsInField,
+        };
+        var overlap = new Overlap(["a", "b"], [new(0, Leave, "a")]) { Write = 20, Backlog = backlog };
+
+        var ours = await Run(overlap, seed: 2);
+        var akkas = await OverlapRun.Of(overlap, seed: 2, isAkkaAlone: true);
+
+        // Each of the three entities on that node begins a few extra jobs until the pile shows.
+        output.WriteLine($"ActorUdp: {ours}\nAkka alone: {akkas}");
+        Assert.InRange(ours.HalfDone, 0, akkas.HalfDone + (3 * extra));
+    }
+
+    [Theory]
     [InlineData(8)]
     [InlineData(10)]
     public async Task Two_leaves_lose_no_request_for_remembered_entities(int seed)

@@ -8,7 +8,7 @@ internal sealed class LeavingNode(
     LocalNode local, Filters filters, LocalSingletons singletons, Membership members, Neighbours neighbours, LossReports reports,
     IEnumerable<Relay> armed) : ILeavingNode<IActorRef>
 {
-    private readonly Intakes _intakes = new(reports);
+    private readonly Intakes _intakes = new(reports, mayPause: false);
     private Task<object>[] _removalAnswers = [];
 
     // As they were when the shutdown began. The roles are those of regions with shards.

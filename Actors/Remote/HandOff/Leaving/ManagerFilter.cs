@@ -11,7 +11,7 @@ internal sealed class ManagerFilter(
     : MailboxFilter(filters, manager)
 {
     private readonly Families<IActorRef> _families = ActorInternals.Watch();
-    private readonly Intakes _intakes = new(reports);
+    private readonly Intakes _intakes = new(reports, mayPause: true);
     private IEnumerable<Address> _silent = [];
     private HandOver? _handOver;
 
@@ -43,11 +43,15 @@ internal sealed class ManagerFilter(
             return;
         }
 
+        _intakes.End();
+
         // The proxies' questions may only wait in the singleton's mailbox.
         if (silent is not null && Singleton.All(singleton => ActorInternals.LoadOf(singleton).Queued == 0))
             reports.OnUnconfirmed(Self, silent, now - _handOver!.AskedAt);
         ReleaseHeld();
     }
+
+    protected override void GiveUp() => _intakes.End();
 
     private bool TryBegin(in Envelope envelope)
     {
