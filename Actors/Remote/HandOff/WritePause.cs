@@ -1,5 +1,3 @@
-using Akka.Dispatch;
-
 namespace ActorUdp.Remote.HandOff;
 
 /// <summary>
