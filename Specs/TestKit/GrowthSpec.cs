@@ -43,6 +43,8 @@ public sealed class GrowthSpec : NetworkSpec
     [Trait("Category", "Slow")]
     public async Task An_entity_that_passivates_does_not_examine_the_others()
     {
+        // Akka's default store for snapshots reads files in real time, so a busy machine would let recoveries time out.
+        Network.CreateDatabase();
         var node = Network.CreateNode("a", Seed);
         var sharding = ClusterSharding.Get(node.System);
         var region = sharding.Start(
