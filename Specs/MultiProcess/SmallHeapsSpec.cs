@@ -40,6 +40,16 @@ public sealed class SmallHeapsSpec(ITestOutputHelper output)
     [LinuxFact]
     public Task Endless_shared_lists_are_refused_before_Hyperion_fills_the_heap() => SendSharedLists("hyperion");
 
+    [LinuxFact]
+    public async Task Nothing_of_a_large_text_stays_in_the_heap()
+    {
+        using var process = NewProcess("small", 192 << 20);
+
+        var result = await Ask(process, "text", ("length", 10 << 20));
+
+        Assert.InRange((long)result["kept"]!, long.MinValue, 4 << 20);
+    }
+
     private static async Task SendSharedLists(string format)
     {
         foreach (var heap in (int[])[128 << 20, 136 << 20, 192 << 20, 256 << 20])

@@ -38,7 +38,7 @@ internal static class SizeLimit
     {
         var written = LongestWritten(maximum);
         var limit = written < maximum
-            ? "a quarter of this process's heap. Give it more memory"
+            ? "a quarter of this process's heap. Send less, or give it more memory"
             : $"actor-udp.maximum-message-size = {maximum}. Raise it on both nodes";
         return new($"more than {written} bytes exceed {limit}") { IsSize = true };
     }

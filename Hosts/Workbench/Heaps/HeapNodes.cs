@@ -31,7 +31,8 @@ internal sealed class HeapNodes
             .On("reach", command => nodes.ReachAsync(command["targets"].Deserialize<string[]>()!))
             .On("send", command => Task.Run(
                 () => nodes.SendAsync(command["traffic"].Deserialize<HeapTraffic>()!, (long)command["fits"]!)))
-            .On("shared-lists", command => SharedLists.SendAsync((string)command["format"]!))
+            .On("shared-lists", command => HeavyMessages.SendSharedListsAsync((string)command["format"]!))
+            .On("text", command => HeavyMessages.WriteText((int)command["length"]!))
             .On("tally", _ => nodes.Tally())
             .On("arrived", command => nodes.Arrived(command["from"].Deserialize<string[]>()!))
             .RunAsync();

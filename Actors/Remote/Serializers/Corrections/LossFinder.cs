@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections;
 using System.Collections.Specialized;
 using System.Globalization;
@@ -21,6 +22,9 @@ namespace ActorUdp.Remote.Serializers;
 /// </summary>
 internal sealed class LossFinder
 {
+    // The shared pool keeps an array of each size for each thread, which a small heap can't afford for longer texts.
+    private const int LargestPooled = 4 << 20;
+
     private static readonly JsonDocumentOptions _options = new() { MaxDepth = 1_024, CommentHandling = JsonCommentHandling.Skip };
 
     private readonly JsonRules _rules;
@@ -68,6 +72,10 @@ internal sealed class LossFinder
             if (_texts.Value > 0)
                 _received.Update();
         }
+
+        // The document has rented an array of the size of its text. Taking that out again leaves it to the collector.
+        if (_text.Akkas.Length > LargestPooled)
+            _ = ArrayPool<byte>.Shared.Rent(_text.Akkas.Length);
         return _needsExactReader || _text.IsChanged ? _text.ToMessage() : null;
     }
 

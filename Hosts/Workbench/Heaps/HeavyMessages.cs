@@ -1,16 +1,19 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
+using ActorUdp.Remote;
 using Akka.Event;
 
 namespace ActorUdp.Workbench.Heaps;
 
-/// <summary>Sends a small message that grows without an end in a format that copies its shared lists.</summary>
-internal static class SharedLists
+/// <summary>Single messages that strain the heap of their sender.</summary>
+internal static class HeavyMessages
 {
     private const int Lists = 40;
 
-    /// <summary>Returns the warning about that message, and whether this process has run out of memory meanwhile.</summary>
+    /// <summary>Sends a small message that grows without an end in a format that copies its shared lists.</summary>
     /// <param name="format">json, fast or hyperion.</param>
-    public static async Task<JsonObject> SendAsync(string format)
+    /// <returns>The warning about it, and whether this process has run out of memory meanwhile.</returns>
+    public static async Task<JsonObject> SendSharedListsAsync(string format)
     {
         var hasRunOut = false;
         AppDomain.CurrentDomain.FirstChanceException += (_, thrown) => hasRunOut |= thrown.Exception is OutOfMemoryException;
@@ -32,6 +35,22 @@ internal static class SharedLists
         responder.Tell(new Tree(lists));
         await responder.Ask(new Tree(["leaf"]));
         return new() { ["warning"] = await warning.Task, ["hasRunOut"] = hasRunOut };
+    }
+
+    /// <summary>Returns by how many bytes the heap has grown when Newtonsoft has written a text of this length.</summary>
+    public static JsonObject WriteText(int length)
+    {
+        using var system = Start("json");
+        var json = (AkkaJsonSerializer)system.Serialization.FindSerializerForType(typeof(Tree));
+        var message = new Tree([new string('x', length)]);
+        var before = GC.GetTotalMemory(forceFullCollection: true);
+        Write();
+        var kept = GC.GetTotalMemory(forceFullCollection: true) - before;
+        GC.KeepAlive(message);
+        return new() { ["kept"] = kept };
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        void Write() => json.ToCorrectedBinary(message);
     }
 
     private static ExtendedActorSystem Start(string format)
@@ -74,5 +93,5 @@ internal static class SharedLists
     }
 }
 
-/// <summary>The message of <see cref="SharedLists"/>.</summary>
+/// <summary>The message of <see cref="HeavyMessages"/>.</summary>
 public sealed record Tree(List<object> Branches);
