@@ -41,8 +41,9 @@ public sealed class OwnChainSpec : TlsNodesSpec
         using var tls = Load("", Hosted(TlsOptions.FromFolder(Folder(Root.Certificate, Issue(issuer, web)))));
 
         Assert.Contains("issued by CN=issuer", Assert.Single(Warnings), StringComparison.Ordinal);
-        while (web.Pending())
-            web.AcceptSocket().Dispose();
+        do
+            await UntilGivenUp(web);
+        while (web.Pending());
         var served = Task.Run(() => Serve(web, issuer.Certificate.RawData));
         tls.Refresh();
         Assert.Equal([issuer.Certificate], SentBy(tls));
@@ -95,6 +96,15 @@ public sealed class OwnChainSpec : TlsNodesSpec
         var web = new TcpListener(IPAddress.Loopback, 0);
         web.Start();
         return web;
+    }
+
+    /// <summary>A download can outlast the call that has waited for it. The next one must not meet its connection.</summary>
+    private static async Task UntilGivenUp(TcpListener web)
+    {
+        using var client = await web.AcceptTcpClientAsync();
+
+        // The end may be a reset.
+        await client.GetStream().CopyToAsync(Stream.Null).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private static async Task Serve(TcpListener web, byte[] content)
