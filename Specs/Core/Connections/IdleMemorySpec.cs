@@ -1,11 +1,11 @@
+using System.Diagnostics;
+using System.Globalization;
 using ActorUdp.Protocol.Wire;
 using ActorUdp.Specs.Core.Support;
 
 namespace ActorUdp.Specs.Core.Connections;
 
 /// <summary>An idle connection releases the memory that it used while it was busy.</summary>
-[Collection(nameof(IdleMemorySpec))]
-[CollectionDefinition(nameof(IdleMemorySpec), DisableParallelization = true)]
 public class IdleMemorySpec
 {
     private const int Peers = 64;
@@ -14,7 +14,18 @@ public class IdleMemorySpec
     private const int TestBuffers = 65_536 + 2_048;
 
     [Fact]
-    public void Both_ends_of_an_idle_connection_use_little_memory_after_a_busy_time()
+    public async Task Both_ends_of_an_idle_connection_use_little_memory_after_a_busy_time()
+    {
+        // The heap of this process also changes by what the test runner and the other specs keep or release.
+        var measured = await Process.RunAndCaptureTextAsync("dotnet", [typeof(IdleMemorySpec).Assembly.Location]);
+
+        Assert.Equal("", measured.StandardError);
+        var each = long.Parse(measured.StandardOutput, CultureInfo.InvariantCulture);
+        Assert.True(each is > 0 and <= 16 << 10, $"{each} bytes for each peer");
+    }
+
+    /// <summary>The program of this assembly. It prints the bytes for each peer.</summary>
+    internal static void Main()
     {
         // The first run fills the shared pools.
         IdlePeers();
@@ -22,7 +33,7 @@ public class IdleMemorySpec
         var peers = IdlePeers();
         var each = (Held() - before) / Peers - TestBuffers;
         GC.KeepAlive(peers);
-        Assert.True(each <= 16 << 10, $"{each} bytes for each peer");
+        Console.Write(each);
     }
 
     /// <summary>
@@ -35,7 +46,10 @@ public class IdleMemorySpec
             GC.Collect();
             GC.WaitForPendingFinalizers();
         }
-        return GC.GetTotalMemory(forceFullCollection: true);
+
+        // GetTotalMemory would also count the 8 KiB that a thread reserves for its next objects.
+        GC.Collect();
+        return GC.GetGCMemoryInfo(GCKind.FullBlocking).PromotedBytes;
     }
 
     private static Wired[] IdlePeers()
