@@ -101,6 +101,19 @@ public sealed class ProblemsSpec : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_lack_of_memory_is_blamed_neither_on_a_backlog_nor_on_a_type()
+    {
+        var (node, desk) = StartPair();
+
+        desk.Tell(new TooLargeToWrite());
+        desk.Tell(new TooLargeToRead());
+        await Pass(1);
+
+        Assert.Equal(["bad: Messages of type TooLargeToWrite: 1 discarded, because this process ran out of memory."], Of(node));
+        Assert.EndsWith("1 discarded (DeserializationFailed).", Assert.Single(Of(Network["b"])), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Both_nodes_name_the_type_and_the_reason_of_what_they_discard()
     {
         var (node, desk) = StartPair();
@@ -369,6 +382,16 @@ public sealed class ProblemsSpec : IAsyncLifetime
     public sealed class Unreadable
     {
         public string Text { get => field ?? Secret; set => throw new IOException(field = value); }
+    }
+
+    public sealed class TooLargeToWrite
+    {
+        public int Total => throw new OutOfMemoryException();
+    }
+
+    public sealed class TooLargeToRead
+    {
+        public int Total { get => 1; set => throw new OutOfMemoryException(); }
     }
 
     private sealed class Account : UntypedPersistentActor

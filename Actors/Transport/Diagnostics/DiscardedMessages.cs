@@ -38,6 +38,7 @@ internal sealed class DiscardedMessages(TransportClock clock)
 
     private static string TextOf(UnsentReason reason, Type? exception) => reason switch
     {
+        _ when exception == typeof(OutOfMemoryException) => "this process ran out of memory",
         UnsentReason.NotSerializable => $"their serializer failed with {exception?.Name}",
         UnsentReason.MessageTooLarge => "they were too large",
         UnsentReason.QueueFull => "too many messages waited for their node",

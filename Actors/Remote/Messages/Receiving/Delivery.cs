@@ -239,10 +239,16 @@ internal sealed class Delivery(
     /// <summary>Serializers and actor references may throw any exception for bytes from the network.</summary>
     private void DropFailed(Exception cause, string detail, string subject, string? type = null) =>
         Drop(
-            cause is SerializationException ? MessageDropReason.UnknownType : MessageDropReason.DeserializationFailed,
+            ReasonFor(cause),
             $"{detail}: {cause.Message}{(cause.InnerException is null ? "" : $" {cause.GetBaseException().Message}")}",
             subject,
             type);
+
+    // Akka wraps each failure inside one of its envelopes in the exception that it also throws for an unknown type.
+    private static MessageDropReason ReasonFor(Exception cause) =>
+        cause is SerializationException && cause.GetBaseException() is not OutOfMemoryException
+            ? MessageDropReason.UnknownType
+            : MessageDropReason.DeserializationFailed;
 
     private void Drop(MessageDropReason reason, string detail, string subject = "", string? type = null) =>
         _local.Services.Reports.OnDropped(new MessageDropped(peer.Link.Peer, reason, detail), subject, type);

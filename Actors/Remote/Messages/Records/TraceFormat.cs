@@ -82,7 +82,10 @@ internal static class TraceFormat
             if (baggage.Count > MaximumItems || total > MaximumBaggage || baggage[^1].Key.Length == 0)
                 return null;
         }
-        if (reader.Failed || !TraceState.IsValid(state) || !trace.ContainsAnyExcept((byte)0) || !span.ContainsAnyExcept((byte)0))
+        if (reader.Failed || !TraceState.IsValid(state))
+            return null;
+        var hasBothIds = trace.ContainsAnyExcept((byte)0) && span.ContainsAnyExcept((byte)0);
+        if (!hasBothIds)
             return null;
         var depth = bytes[FixedLength - 1];
         var sampled = depth < UnsampledBit ? ActivityTraceFlags.Recorded : ActivityTraceFlags.None;
