@@ -70,6 +70,33 @@ public sealed class LifecycleEventsSpec : NodesSpec
         await seen.ExpectMsgAsync<DisassociatedEvent>(_timeout);
     }
 
+    [Fact]
+    public async Task The_end_of_a_connection_follows_a_message_that_is_still_being_deserialized()
+    {
+        const string Settings = $"actor-udp.path = tcp\n{ObservedSerializer.Settings}\n";
+        using var proxy = new TcpProxy();
+        var server = Start("server", Remoting.Udp, Settings + proxy.Settings);
+        var client = Start("client", Remoting.Udp, Settings);
+        var seen = server.Subscribe(typeof(DisassociatedEvent));
+        TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously), mayEnd = new();
+        ObservedSerializer.Observer.Of(server.System).Deserializing = _ =>
+        {
+            begun.SetResult();
+            mayEnd.Task.Wait(_timeout);
+        };
+        var last = new Numbered("last", 1);
+        client.Provider.ResolveActorRef(seen.Ref.Path.ToSerializationFormatWithAddress(server.Address)).Tell(last);
+        await begun.Task.WaitAsync(_timeout);
+
+        proxy.Stop();
+        var dialer = NodeWiring.Of(server.System)!.Local.Inbound.Single();
+        await Eventually.Holds(() => dialer.DeliveryWaits > 0 || seen.HasMessages, () => "The server hasn't noticed the end.");
+        mayEnd.SetResult();
+
+        await seen.ExpectMsgAsync(last, _timeout);
+        await seen.ExpectMsgAsync<DisassociatedEvent>(_timeout);
+    }
+
     [Theory]
     [InlineData(7, 7)]
     [InlineData(0, null)]

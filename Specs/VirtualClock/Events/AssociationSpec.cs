@@ -43,6 +43,32 @@ public sealed class AssociationSpec : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("", false)]
+    [InlineData("", true)]
+    [InlineData(Tcp, false)]
+    [InlineData(Tcp, true)]
+    public async Task The_end_of_a_client_follows_the_messages_that_arrived_during_a_pause(string settings, bool asks)
+    {
+        var (server, client) = await Connect(asks, settings);
+
+        _network.Pause("server");
+        await _network.AtOnce(() =>
+        {
+            for (var number = 0; number < 200; number++)
+                client.InboxAt("server", number % 4).Tell($"last {number}");
+        });
+        await _network.Stop("client");
+        _network.Resume("server");
+
+        // A client whose messages aren't confirmed ends without a goodbye, as if it was killed.
+        await Advance(6);
+
+        Assert.Equal("+client -client", server.Story);
+        Assert.Equal(200, server.All<string>().Count(text => text != "first"));
+        Assert.IsType<DisassociatedEvent>(server.All<object>()[^1]);
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Quiet_times_pauses_outages_and_other_paths_cause_no_event(bool asks)
@@ -181,6 +207,7 @@ public sealed class AssociationSpec : IAsyncLifetime
     [InlineData(false, "", false)]
     [InlineData(false, "", true)]
     [InlineData(false, Tcp, false)]
+    [InlineData(false, Tcp, true)]
     public async Task ResolveOne_fails_soon_if_the_ports_refuse(bool isAkkaAlone, string settings, bool wasConnected)
     {
         _network.UseAkkaAlone("client", isAkkaAlone);
@@ -201,6 +228,26 @@ public sealed class AssociationSpec : IAsyncLifetime
         }
 
         Assert.Contains("!server", client.Story, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task ResolveOne_fails_soon_if_a_peer_is_killed_whose_datagrams_are_blocked()
+    {
+        _network.BlockUdp("server");
+        await Connect(asks: true);
+        await _network.Crash("server");
+
+        for (var attempt = 0; attempt < 12; attempt++)
+        {
+            var resolved = await Resolve();
+            await _network.Until(() => resolved.IsCompleted, TimeSpan.FromSeconds(1));
+            await Assert.ThrowsAsync<ActorNotFoundException>(() => resolved);
+            await Advance(0.1 * attempt * attempt);
+        }
+        await _network.Restart("server");
+        await Witness.Attach(_network, "server");
+
+        await _network.Until(await Resolve(), TimeSpan.FromSeconds(10));
     }
 
     [Fact]

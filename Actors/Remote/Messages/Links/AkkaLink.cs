@@ -148,8 +148,10 @@ internal sealed class AkkaLink(
 
         // If it has carried the datagrams, its process may have ended. New messages wait until it is known who answers.
         var hasCarried = Link is { UsesTcp: true, Peer.IsUnadvertised: false, SecondPath.Flow: null };
-        if (hasCarried && Link.Route.IsConnected)
-            Link.Connection.Verify(now, ulong.MaxValue);
+        if (!hasCarried || !Link.Route.IsConnected)
+            return;
+        Link.Connection.Verify(now, ulong.MaxValue);
+        Link.SecondPath.OnConnectionEnded();
     }
 
     /// <inheritdoc cref="FailedDials.OnLookup"/>
@@ -301,16 +303,19 @@ internal sealed class AkkaLink(
 
     private void TellApplication(MonotonicNanos? refusedAt, RouteWork work, MonotonicNanos now)
     {
-        var allRefusedAt = refusedAt is { } last ? AllPortsRefusedAt(last, now) : null;
+        var allRefusedAt = (refusedAt ?? OnlyPathRefusedAt()) is { } last ? AllPortsRefusedAt(last, now) : null;
         var hasNoConnection = Link.Connection.State is OutboundState.BackingOff or OutboundState.Idle;
         if (Link.Route.Responds)
             ties.OnAnswer(Peers, now);
         else if (allRefusedAt is not null || Link.Events.HasShutDown || Link.Route.State == RouteState.Plain)
-            ties.OnEnded();
+            ties.OnEnded(Link.Events.HasShutDown);
         else if (hasNoConnection || IsRemovedMember || IsSilentAndClosed())
             ties.Release();
         dials.OnTurn(Peers, allRefusedAt, work.HasFlag(RouteWork.GiveUp), now);
     }
+
+    // Messages still wait for UDP, which may work again. But the process has last needed TCP, and its port is closed.
+    private MonotonicNanos? OnlyPathRefusedAt() => Link.Dialing.NeedsTcp && !Link.Route.Responds ? Link.SecondPath.RefusedAt : null;
 
     // A link that shares the listener's socket never learns that a UDP port is closed.
     private bool IsSilentAndClosed()

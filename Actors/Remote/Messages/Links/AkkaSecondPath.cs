@@ -174,6 +174,19 @@ internal sealed class AkkaSecondPath(
         });
     }
 
+    // Akka dials again when its gate opens, and the path then goes on. So only a closed port ends it.
+    public override void OnConnectionEnded()
+    {
+        var began = Services.Clock.Now;
+        Run(() => ports.RunAsync(Link.Peer, accepted: () => { }), (result, now) =>
+        {
+            if (!result.IsClosed || Flow is not null)
+                return;
+            Link.Route.Fire(RouteInput.SecondPathFailed, now);
+            OnChecked(result, began, now);
+        });
+    }
+
     /// <summary>Returns the connection of the last check. Any thread.</summary>
     public IDisposable? TakeChecked() => Interlocked.Exchange(ref _checked, null);
 

@@ -38,7 +38,7 @@ internal sealed class LinkTies(OutboundLink link, LocalNode local, Associations 
         Tie[] next = link.UsesTcp ? [] : [.. peers.Where(IsAtAddress).Select(TieOf)];
         Array.ForEach(next, associations.Add);
         if (current.Uid != _last.Uid)
-            OnEnded();
+            OnEnded(hasSaidGoodbye: false);
         Release();
         _ties = next;
         _last = current;
@@ -46,12 +46,12 @@ internal sealed class LinkTies(OutboundLink link, LocalNode local, Associations 
     }
 
     /// <summary>The process that has last answered has ended.</summary>
-    public void OnEnded()
+    public void OnEnded(bool hasSaidGoodbye)
     {
         var (uid, peers, _) = _last;
         Release();
         foreach (var peer in peers)
-            associations.OnEnded(peer.Address, uid);
+            associations.OnEnded(peer.Address, uid, hasSaidGoodbye);
     }
 
     /// <summary>The connection is given up. The process may still be heard on another one.</summary>

@@ -17,13 +17,15 @@ internal sealed class Tie(Address local, Address remote, ulong uid, bool isInbou
 
     public bool IsInbound => isInbound;
 
-    /// <summary>Tells the owner that another connection has found the process ended. Any thread may call it.</summary>
-    public Action? OnEnded { get; init; }
+    /// <summary>
+    /// Tells the owner that another connection has found the process ended, and whether by its goodbye. Any thread may call it.
+    /// </summary>
+    public Action<bool>? OnEnded { get; init; }
 }
 
 /// <summary>
 /// Decides about all events that say whether a peer is there. The rule: an address is associated while it has a
-/// <see cref="Tie"/>. Thread-safe.
+/// <see cref="Tie"/>, and then until the messages that have arrived from there are delivered. Thread-safe.
 /// </summary>
 /// <remarks>
 /// There are three kinds of ties: the connections over UDP that this node has dialed (<c>LinkTies</c>), those that peers have
@@ -31,7 +33,8 @@ internal sealed class Tie(Address local, Address remote, ulong uid, bool isInbou
 /// when its peer has been silent for too long, so nothing remains of a peer that never says goodbye.
 /// </remarks>
 /// <param name="publish">Called under a lock, so that the events have the order of the changes.</param>
-internal sealed class Associations(Action<AssociationEvent> publish)
+/// <param name="afterDelivery">Calls an action when the messages that have arrived from an address are delivered.</param>
+internal sealed class Associations(Action<AssociationEvent> publish, Action<Address, Action> afterDelivery)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<Address, Association> _all = [];
@@ -55,10 +58,10 @@ internal sealed class Associations(Action<AssociationEvent> publish)
         var isNewProcess = association.HasOnlyOthersThan(tie.Uid);
         var isFirst = association.Ties is [];
         association.Ties.Add(tie);
-        if (isNewProcess)
-            AnnounceEnd(association);
-        if (isFirst || isNewProcess)
-            Announce(association, tie);
+        if (!isFirst && !isNewProcess)
+            return;
+        AnnounceEnd(association);
+        Announce(association, tie);
     }
 
     /// <summary>Adds a tie that causes no event, if its address is associated.</summary>
@@ -71,25 +74,26 @@ internal sealed class Associations(Action<AssociationEvent> publish)
     /// <summary>Has no effect if the tie isn't there.</summary>
     public void Remove(Tie tie)
     {
-        using var locked = _lock.EnterScope();
-        if (!_all.TryGetValue(tie.Remote, out var association))
-            return;
-        association.Ties.Remove(tie);
-        if (association.Ties is not [])
-            return;
-        _all.Remove(tie.Remote);
-        AnnounceEnd(association);
+        lock (_lock)
+        {
+            if (!_all.TryGetValue(tie.Remote, out var association) || !association.Ties.Remove(tie))
+                return;
+            if (association.Ties is not [])
+                return;
+            association.LastTie = tie;
+        }
+        afterDelivery(tie.Remote, () => EndAfter(tie));
     }
 
     /// <summary>
     /// The process that has answered at an address has ended. Its other connections needn't wait for their timeouts.
     /// </summary>
-    public void OnEnded(Address remote, ulong uid)
+    public void OnEnded(Address remote, ulong uid, bool hasSaidGoodbye)
     {
         List<Tie> ended;
         lock (_lock)
             ended = _all.GetValueOrDefault(remote)?.Ties.FindAll(tie => tie.Uid == uid) ?? [];
-        ended.ForEach(tie => tie.OnEnded?.Invoke());
+        ended.ForEach(tie => tie.OnEnded?.Invoke(hasSaidGoodbye));
     }
 
     /// <summary>Publishes events about an attempt that has failed, unless the peer is there anyway.</summary>
@@ -138,6 +142,15 @@ internal sealed class Associations(Action<AssociationEvent> publish)
         Array.ForEach(all, AnnounceEnd);
     }
 
+    private void EndAfter(Tie last)
+    {
+        using var locked = _lock.EnterScope();
+        if (_all.GetValueOrDefault(last.Remote) is not { Ties: [] } association || association.LastTie != last)
+            return;
+        _all.Remove(last.Remote);
+        AnnounceEnd(association);
+    }
+
     private void Announce(Association association, Tie tie)
     {
         var began = new AssociatedEvent(tie.Local, tie.Remote, tie.IsInbound);
@@ -156,6 +169,9 @@ internal sealed class Associations(Action<AssociationEvent> publish)
     private sealed class Association
     {
         public List<Tie> Ties { get; } = [];
+
+        /// <summary>The one whose removal has last left no tie.</summary>
+        public Tie? LastTie { get; set; }
 
         /// <summary>The event that no <see cref="DisassociatedEvent"/> has followed yet.</summary>
         public AssociatedEvent? Announced { get; set; }

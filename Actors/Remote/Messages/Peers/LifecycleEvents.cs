@@ -36,7 +36,7 @@ internal sealed class LifecycleEvents : MinimalActorRef
     {
         (_local, _queue) = (local, EventQueue.Of(local.System));
         _logLevel = Logging.LogLevelFor(local.Provider.RemoteSettings.RemoteLifecycleEventsLogLevel);
-        Associations = new(Publish);
+        Associations = new(Publish, AfterDelivery);
         OfTcp = new(local, Associations, PublishWaiting);
         Path = local.Provider.RootPath / RemotingInternals.Guardian / "actor-udp-events";
         local.System.EventStream.Subscribe(this, typeof(RemotingShutdownEvent));
@@ -123,6 +123,14 @@ internal sealed class LifecycleEvents : MinimalActorRef
         var start = Stopwatch.GetTimestamp();
         _queue.Flush(Durations.ForTimer(_local.Provider.RemoteSettings.ShutdownTimeout));
         (_isTooLate, Waited) = (true, Stopwatch.GetElapsedTime(start));
+    }
+
+    private void AfterDelivery(Address from, Action delivered)
+    {
+        if (AkkaAddresses.TryToPeer(from, out var peer) && _local.Core is { } core)
+            core.Inbound.AfterDelivery(peer, delivered);
+        else
+            delivered();
     }
 
     // In a simulated network, subscribers run at once, and may cause more events.

@@ -86,12 +86,13 @@ internal sealed class DialerPort(LocalNode local, InboundLink link, Action onEnd
     {
         _isAsking = true;
         _askedAt = now;
+        var heardAt = link.Connection.HeardAt;
         _calls.Add(() =>
         {
             _probe = null;
             try
             {
-                _probe = new(local.Core.ConnectionFactory, local.Core.Sockets, link.Peer, port, uid => OnAnswer(port, uid));
+                _probe = new(local.Core.ConnectionFactory, local.Core.Sockets, link.Peer, port, uid => OnAnswer(port, uid, heardAt));
                 _probe.Send();
             }
             catch (Exception e) when (e is SocketException or ObjectDisposedException)
@@ -101,13 +102,15 @@ internal sealed class DialerPort(LocalNode local, InboundLink link, Action onEnd
         });
     }
 
-    private void OnAnswer(IPEndPoint port, AkkaUid? uid)
+    private void OnAnswer(IPEndPoint port, AkkaUid? uid, MonotonicNanos heardAt)
     {
+        // After a pause of this node, the last datagrams of a process may still be in the socket.
+        var isStillSilent = link.Connection.HeardAt == heardAt;
         if (uid == AkkaUid.In(link.Connection.Peer.Uid))
             _own = port;
         else if (_own is null)
             _hasNone = true;
-        else
+        else if (isStillSilent)
             onEnded();
     }
 }

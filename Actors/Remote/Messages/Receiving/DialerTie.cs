@@ -21,12 +21,15 @@ internal sealed class DialerTie
     // Only datagrams after this time show that the process runs.
     private long _doubtedUntil = long.MinValue;
 
+    // Whether the goodbye on another connection has caused the doubt. It can overtake the last datagrams of this one.
+    private volatile bool _awaitsGoodbye;
+
     private DialerTie(LocalNode local, InboundLink link, Associations associations, Address remote)
     {
         _link = link;
         _associations = associations;
         _tie = new(local.DefaultAddress, remote, link.Connection.Peer.Uid, isInbound: true) { OnEnded = OnEnded };
-        _port = new(local, link, OnEnded);
+        _port = new(local, link, () => OnEnded(hasSaidGoodbye: false));
         _patience = MonotonicNanos.ToNanos(local.Settings.GiveUpTimeout);
         OnTurn(local.Clock.Now);
     }
@@ -46,7 +49,10 @@ internal sealed class DialerTie
     public long OnTurn(MonotonicNanos now)
     {
         var heardAt = _link.Connection.HeardAt.Value;
-        var mayRun = heardAt > Volatile.Read(ref _doubtedUntil) && now.Value - heardAt < _patience;
+        var doubtedUntil = Volatile.Read(ref _doubtedUntil);
+        if (_isAdded && _awaitsGoodbye && now.Value < doubtedUntil)
+            return doubtedUntil;
+        var mayRun = heardAt > doubtedUntil && now.Value - heardAt < _patience;
         var isTie = mayRun && !_link.Path.IsTcp;
         if (isTie && !_isAdded)
             _associations.Add(_tie);
@@ -59,8 +65,9 @@ internal sealed class DialerTie
     /// <summary>
     /// The process has ended, or has replaced the connection. If that is wrong, its later datagrams show it. Any thread.
     /// </summary>
-    public void OnEnded()
+    public void OnEnded(bool hasSaidGoodbye)
     {
+        _awaitsGoodbye = hasSaidGoodbye;
         var inFlight = MonotonicNanos.ToNanos(_link.Services.Settings.HeartbeatInterval);
         Volatile.Write(ref _doubtedUntil, _link.Services.Clock.Now.Value + inFlight);
         _link.Wake();

@@ -26,6 +26,7 @@ internal sealed class InboundLane : IRunnable
     private ulong _marker;
     private ulong _barrier;
     private volatile int _awaitedLane = -1;
+    private volatile Stop _lastStop = Stop.Records;
 
     // Used by the executor's thread.
     private LaneQueue.Batch _current;
@@ -72,6 +73,14 @@ internal sealed class InboundLane : IRunnable
 
     /// <summary>The lane that this one waits for at a barrier; -1: none.</summary>
     public int AwaitedLane => _awaitedLane;
+
+    /// <summary>Whether the lane can deliver nothing until more records arrive.</summary>
+    public bool IsIdle => Volatile.Read(ref _isScheduled) == 0 && _lastStop switch
+    {
+        Stop.Records => Queue.IsEmpty,
+        Stop.Latch or Stop.Barrier => true,
+        _ => false,
+    };
 
     private bool IsEnding => Volatile.Read(ref _observers) > 0;
 
@@ -134,6 +143,7 @@ internal sealed class InboundLane : IRunnable
 
             // Afterwards, another thread may run the lane.
             Origin.Current = null;
+            _lastStop = stop;
             Interlocked.Exchange(ref _isScheduled, 0);
         }
 
@@ -149,6 +159,8 @@ internal sealed class InboundLane : IRunnable
         };
         if (continues)
             Schedule();
+        else if (_peer.Link.DeliveryWaits > 0)
+            _peer.Link.Wake();
     }
 
     // The lane may have run meanwhile.

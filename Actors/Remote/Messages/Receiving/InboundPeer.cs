@@ -51,7 +51,7 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
         _tie = DialerTie.Create(local, link, events.Associations);
         if (previous is not null)
         {
-            previous._tie?.OnEnded();
+            previous._tie?.OnEnded(hasSaidGoodbye: false);
             _earlierLanes = previous._lanes.Length;
             _awaitsControl = true;
             previous.AfterDelivery(OnEarlierDelivered);
@@ -61,6 +61,9 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
     }
 
     public SerializerTurn Turn { get; }
+
+    // Twice, because a lane may schedule an earlier one, and end between the looks at them.
+    public bool IsIdle => AreLanesIdle() && AreLanesIdle();
 
     /// <summary>Called by the transport's thread.</summary>
     public void OnMessage(in InboundMessage message)
@@ -252,6 +255,8 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
         if (Interlocked.Decrement(ref _earlierLanes) == 0 || isControl)
             ScheduleLanes();
     }
+
+    private bool AreLanesIdle() => Array.TrueForAll(_lanes, lane => lane?.IsIdle != false);
 
     private void ScheduleLanes()
     {

@@ -25,6 +25,9 @@ internal sealed class InboundMessages(InboundLink link, MessageDecoder channels,
     /// <inheritdoc cref="MessageDecoder.IsPostponed"/>
     public bool IsPostponed => channels.IsPostponed;
 
+    /// <inheritdoc cref="IAkkaReceiver.IsIdle"/>
+    public bool IsIdle => _akka?.IsIdle != false;
+
     /// <summary>A turn begins. Passes on what the last one has left, also before a restart.</summary>
     public void BeginTurn()
     {

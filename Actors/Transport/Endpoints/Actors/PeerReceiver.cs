@@ -45,6 +45,7 @@ internal sealed class PeerReceiver(
         messages.BeginTurn();
 
         // 3. Take the datagrams from the link's queue, and pass on each message that they complete.
+        var waits = _link.DeliveryWaits;
         var more = Receive(connection, now);
 
         // 4. Let other threads see the result.
@@ -73,6 +74,8 @@ internal sealed class PeerReceiver(
         }
         if (more)
             _link.Wake();
+        else if (waits > 0 && messages.IsIdle)
+            _link.OnDelivered(waits);
         var next = Math.Min(connection.NextTimeout?.Value ?? Deadline.Never, messages.OnTurn(now));
         _link.Deadline.Move(_heldBack is null ? new MonotonicNanos(next) : _retry.Next(now));
     }

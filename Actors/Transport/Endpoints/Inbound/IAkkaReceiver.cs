@@ -5,6 +5,12 @@ namespace ActorUdp.Endpoints;
 /// <summary>Takes Akka's messages from one connection. Only its receiver actor calls it.</summary>
 internal interface IAkkaReceiver
 {
+    /// <summary>
+    /// Whether the messages are delivered, as far as they can be without later ones. When that changes while
+    /// <see cref="InboundLink.DeliveryWaits"/> exist, the link is woken.
+    /// </summary>
+    bool IsIdle { get; }
+
     /// <summary>A message has arrived. Its bytes are valid only during the call. After an exception, it isn't taken.</summary>
     void OnMessage(in InboundMessage message);
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using ActorUdp.Protocol;
 using ActorUdp.Security;
@@ -17,6 +18,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     private SocketBudget.Seat _seat;
     private long _heardAt = long.MinValue / 2;
     private int _stuckSenders;
+    private ConcurrentQueue<Action>? _afterDelivery;
 
     public InboundLink(
         NodeServices services, EndpointThreads threads, EndpointThread? thread, InboundLinks links, InboundConnection connection)
@@ -95,6 +97,9 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     public bool WasHeardRecently =>
         Services.Clock.Now.Value - Volatile.Read(ref _heardAt) < MonotonicNanos.ToNanos(Services.Protocol.UnreachableTimeout);
 
+    /// <summary>How many calls of <see cref="AfterDelivery"/> wait.</summary>
+    public int DeliveryWaits => Volatile.Read(ref _afterDelivery)?.Count ?? 0;
+
     private bool IsFromLoopback => Path.Host is { } host && IPAddress.IsLoopback(host);
 
     /// <summary>
@@ -129,6 +134,25 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
 
     /// <summary>Returns the destination of the requested Welcome and clears the request; null if there is none.</summary>
     public ArrivalPath? TakeWelcomeRequest() => Interlocked.Exchange(ref _welcomeRequest, null);
+
+    /// <summary>Calls an action when Akka's messages in the datagrams so far are delivered, or when the link is removed.</summary>
+    public void AfterDelivery(Action delivered)
+    {
+        LazyInitializer.EnsureInitialized(ref _afterDelivery).Enqueue(delivered);
+        if (_links.Contains(this))
+            Wake();
+        else
+            OnDelivered(int.MaxValue);
+    }
+
+    /// <summary>Ends the oldest <see cref="DeliveryWaits"/>.</summary>
+    public void OnDelivered(int waits)
+    {
+        if (Volatile.Read(ref _afterDelivery) is not { } waiting)
+            return;
+        for (var i = 0; i < waits && waiting.TryDequeue(out var delivered); i++)
+            delivered();
+    }
 
     /// <summary>A sender begins (1) or stops (-1) being stuck on the flow. Several senders may use it.</summary>
     public void CountStuckSender(int change)

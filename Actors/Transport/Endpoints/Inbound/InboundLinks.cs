@@ -36,6 +36,21 @@ internal sealed class InboundLinks(
 
     public bool Contains(InboundLink link) => connections.FindInbound(link.Connection.Peer) == link;
 
+    /// <summary>Calls an action when Akka's messages are delivered that have arrived from the dialers at an address.</summary>
+    public void AfterDelivery(PeerAddress peer, Action delivered)
+    {
+        var dialers = DialersAt(peer);
+        var missing = dialers.Length + 1;
+        Array.ForEach(dialers, dialer => dialer.AfterDelivery(CountDown));
+        CountDown();
+
+        void CountDown()
+        {
+            if (Interlocked.Decrement(ref missing) == 0)
+                delivered();
+        }
+    }
+
     /// <summary>Creates the link for an accepted connection. Its datagrams are routed to it from now on.</summary>
     /// <param name="connection">The connection.</param>
     /// <param name="certificate">The value of <see cref="InboundLink.Certificate"/>.</param>
@@ -76,6 +91,7 @@ internal sealed class InboundLinks(
                     _dialers[name] = others;
             }
         }
+        link.OnDelivered(int.MaxValue);
     }
 
     public IEnumerator<InboundLink> GetEnumerator() => connections.Inbound.GetEnumerator();

@@ -99,6 +99,11 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
     {
     }
 
+    /// <summary>The connection of Akka's own remoting that has carried the datagrams has ended.</summary>
+    public virtual void OnConnectionEnded()
+    {
+    }
+
     /// <summary>The link is removed.</summary>
     public virtual void OnRemoved()
     {
