@@ -31,7 +31,7 @@ public sealed partial class SimulatedNetwork
         return CreateNode(name, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config)), start);
     }
 
-    /// <inheritdoc cref="CreateNode(string, Config, Action{ActorSystem})"/>
+    /// <inheritdoc cref="CreateNode(string, Config, Action{ActorSystem})" path="/*[not(self::param)]"/>
     /// <param name="name">The node's name, which is its host name.</param>
     /// <param name="setup">The application's setup. Its <see cref="BootstrapSetup"/> has the HOCON.</param>
     /// <param name="start">Runs inside the node. An exception ends the node.</param>

@@ -100,7 +100,7 @@ public sealed partial class SimulatedNetwork
     /// <exception cref="ConfigurationException">A setting is invalid.</exception>
     public SimulatedNode CreateNode(string name, string config = "") => CreateNode(name, ConfigurationFactory.ParseString(config));
 
-    /// <inheritdoc cref="CreateNode(string, string)"/>
+    /// <inheritdoc cref="CreateNode(string, string)" path="/*[not(self::param)]"/>
     /// <param name="name">The name of node and system.</param>
     /// <param name="config">Overrides <see cref="ConfigFor"/>.</param>
     public SimulatedNode CreateNode(string name, Config config)
@@ -109,7 +109,7 @@ public sealed partial class SimulatedNetwork
         return CreateNode(name, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config)));
     }
 
-    /// <inheritdoc cref="CreateNode(string, string)"/>
+    /// <inheritdoc cref="CreateNode(string, string)" path="/*[not(self::param)]"/>
     /// <param name="name">The name of node and system.</param>
     /// <param name="setup">
     /// The application's setup, for example with serializers or dependency injection. The configuration in its

@@ -61,7 +61,7 @@ public static class SimulatedNetworkHostingExtensions
         this SimulatedNetwork network, string name, Action<ProgramOptions>? configure = null) =>
         network.CreateProgram(name, typeof(TProgram).Assembly, configure);
 
-    /// <inheritdoc cref="CreateProgram{TProgram}"/>
+    /// <inheritdoc cref="CreateProgram{TProgram}" path="/*[not(self::param)]"/>
     /// <param name="network">A network with virtual time, in a project with <c>ActorUdpVirtualClock</c>.</param>
     /// <param name="name">The node's name, which is its host name.</param>
     /// <param name="program">The program's assembly.</param>
