@@ -1,6 +1,7 @@
 using System.Net.WebSockets;
 using System.Runtime.CompilerServices;
 using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
 using ActorUdp.Messaging;
 using ActorUdp.Protocol;
@@ -53,10 +54,9 @@ public sealed class UdpTransport : IExtension
         if (Settings.Compression != _core.Services.Compression)
         {
             TransportLog.Of(system).Warning(
-                "actor-udp.compression = {Compression} has no effect on connections with TLS. Read "
-                    + "docs/reference/tls.md#compression, then set actor-udp.tls.allow-compression = on, "
-                + "or actor-udp.compression = off.",
-                Settings.Compression);
+                "actor-udp.compression = {Compression} has no effect on connections with TLS. Read {Help}, then set "
+                    + "actor-udp.tls.allow-compression = on, or actor-udp.compression = off.",
+                Settings.Compression, Manual.At("docs/reference/tls.md#compression"));
         }
         _recipientWatcher = system.SystemActorOf(RecipientWatcher.Props(_core.Recipients), "actor-udp-recipients");
         _streams = new StreamSender(

@@ -86,7 +86,7 @@ internal sealed partial class Installation(UserProject project, TextWriter outpu
             throw new InstallException(
                 $"{restore.StandardOutput}The project can't be restored with ActorUdp, so nothing was changed. "
                 + "ActorUdp needs net11.0, and Akka.NET 1.5.75 or a later 1.5 release. "
-                + "ActorUdp.Hosting needs version 10 of the Microsoft.Extensions packages. "
+                + "ActorUdp.Hosting needs version 11 of the Microsoft.Extensions packages. "
                 + "With package source mapping, its dependencies need a source, too.");
         }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.IO.Compression;
 using System.Reflection.PortableExecutable;
+using System.Text.RegularExpressions;
 using System.Xml.Linq;
 
 namespace ActorUdp.Specs.Hosting;
@@ -9,7 +10,7 @@ namespace ActorUdp.Specs.Hosting;
 /// What a new user does: creates a program, adds the package, and pastes the code from README.md. Or installs the tool.
 /// </summary>
 [Trait("Category", "Slow")]
-public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSpec.Feed>, IDisposable
+public sealed partial class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSpec.Feed>, IDisposable
 {
     // A busy machine needs minutes to build all packages.
     private static readonly TimeSpan _timeout = TimeSpan.FromMinutes(10);
@@ -254,8 +255,31 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
             Assert.NotEmpty(Text("description"));
             Assert.NotEmpty(Text("releaseNotes"));
             Assert.EndsWith($"{Text("id")}.{feed.Version}.nupkg", file, StringComparison.Ordinal);
-            Assert.True(file.Contains("ActorUdp.Cli", StringComparison.Ordinal) || File.Exists(Path.ChangeExtension(file, ".snupkg")), $"{file} has no symbols");
+            Assert.All(package.Entries.Where(IsOurAssembly), assembly =>
+            {
+                using var reader = Read(assembly);
+                Assert.Contains(reader.ReadDebugDirectory(), entry => entry.Type == DebugDirectoryEntryType.EmbeddedPortablePdb);
+            });
         });
+    }
+
+    [Fact]
+    public void Each_file_of_others_has_its_licence_notice()
+    {
+        var found = 0;
+        foreach (var file in Directory.GetFiles(feed.Path, "*.nupkg"))
+        {
+            using var package = ZipFile.OpenRead(file);
+            foreach (var other in package.Entries.Where(entry => !OurFiles().IsMatch(entry.Name)))
+            {
+                var list = Assert.Single(package.Entries, entry => entry.Name == "THIRD-PARTY-NOTICES.txt");
+                using var notices = new StreamReader(list.Open());
+                Assert.Matches($@"\n  Files:.* {Regex.Escape(other.Name)}(,.*)?\n  Texts: \d", notices.ReadToEnd());
+                found++;
+            }
+        }
+
+        Assert.NotEqual(0, found);
     }
 
     /// <summary>They use each other's internals.</summary>
@@ -292,9 +316,7 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
     public void Packages_of_a_node_add_ReadyToRun_code_for_Linux_x64_and_stay_portable(string id, params string[] compiled)
     {
         using var package = ZipFile.OpenRead(Path.Combine(feed.Path, $"{id}.{feed.Version}.nupkg"));
-        var assemblies = package.Entries
-            .Where(entry => entry.Name.StartsWith("ActorUdp", StringComparison.Ordinal))
-            .Where(entry => Path.GetExtension(entry.Name) == ".dll")
+        var assemblies = package.Entries.Where(IsOurAssembly)
             .ToLookup(entry => entry.FullName == $"runtimes/linux-x64/lib/net11.0/{entry.Name}");
 
         Assert.Equal(compiled, assemblies[true].Select(entry => entry.Name).Order(StringComparer.Ordinal));
@@ -326,13 +348,27 @@ public sealed class PackageSpec(PackageSpec.Feed feed) : IClassFixture<PackageSp
         return XDocument.Load(stream).Root!.Elements().First();
     }
 
+    /// <summary>The files of this repository, and those that NuGet adds.</summary>
+    [GeneratedRegex(@"^(ActorUdp\..*|LICENSE|README\.md|icon\.png|Trimming\.targets|THIRD-PARTY-NOTICES\.txt"
+        + @"|DotnetToolSettings\.xml|\[Content_Types\]\.xml|\.rels|.*\.psmdcp)$")]
+    private static partial Regex OurFiles();
+
+    private static bool IsOurAssembly(ZipArchiveEntry entry) =>
+        entry.Name.StartsWith("ActorUdp", StringComparison.Ordinal) && Path.GetExtension(entry.Name) == ".dll";
+
     private static PEHeaders Headers(ZipArchiveEntry assembly)
     {
+        using var reader = Read(assembly);
+        return reader.PEHeaders;
+    }
+
+    private static PEReader Read(ZipArchiveEntry assembly)
+    {
         using var stream = assembly.Open();
-        using var bytes = new MemoryStream();
+        var bytes = new MemoryStream();
         stream.CopyTo(bytes);
         bytes.Position = 0;
-        return new PEHeaders(bytes);
+        return new PEReader(bytes);
     }
 
     private static async Task<string> Health(Process node)

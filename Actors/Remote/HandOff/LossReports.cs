@@ -7,6 +7,8 @@ namespace ActorUdp.Remote.HandOff;
 /// <summary>Warns that a hand-off may lose messages, and names the setting that helps. Thread-safe.</summary>
 internal sealed class LossReports(LocalNode local, LeaveBudget budget)
 {
+    private const string Help = "docs/troubleshooting.md#a-deployment-loses-messages";
+
     /// <param name="wait">The wait that should have prevented a problem.</param>
     /// <param name="actor">The path of the region, or of the singleton's manager.</param>
     /// <param name="shard">The shard; null if the wait concerns none.</param>
@@ -18,9 +20,8 @@ internal sealed class LossReports(LocalNode local, LeaveBudget budget)
         var type = Uri.UnescapeDataString(actor.Name);
         problem += waited is null ? "" : FormattableString.Invariant($" within {waited / 1e9:0.#} s");
         local.Log.Warning(
-            "{ShardType}: {Problem}.{Budget} The hand-off continues, and messages may be lost "
-                + "(docs/troubleshooting.md#a-deployment-loses-messages).",
-            type, problem, moves ? RemarkOn(wait) : "");
+            "{ShardType}: {Problem}.{Budget} The hand-off continues, and messages may be lost ({Help}).",
+            type, problem, moves ? RemarkOn(wait) : "", Manual.At(Help));
         TransportMetrics.CountHandOffTimeout(local.Metered, wait, type, shard);
     }
 
@@ -30,8 +31,8 @@ internal sealed class LossReports(LocalNode local, LeaveBudget budget)
 
     public void OnProxyFull(IActorRef proxy, int dropped) => local.Log.Warning(
         "{Recipient} hasn't found the next singleton, so messages may be lost. {Count} don't fit into its buffer, "
-            + "and are dead letters (docs/troubleshooting.md#a-deployment-loses-messages).",
-        proxy.Path.ToStringWithoutAddress(), dropped);
+            + "and are dead letters ({Help}).",
+        proxy.Path.ToStringWithoutAddress(), dropped, Manual.At(Help));
 
     private string RemarkOn(HandOffWait wait)
     {

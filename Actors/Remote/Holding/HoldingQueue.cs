@@ -1,4 +1,5 @@
 using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
 using ActorUdp.Protocol;
 using Akka.Dispatch.MessageQueues;
 using HeldMessage = ActorUdp.Protocol.HeldMessage<Akka.Actor.Envelope, Akka.Actor.IActorRef>;
@@ -190,9 +191,9 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
     }
 
     void IHoldingActor<Envelope, IActorRef>.OnLimit(IActorRef home, HoldingLimit limit) => _holding.Local.Log.Warning(
-        "{Recipient} holds messages since {Node} stopped responding. {Limit} They may be lost "
-            + "(docs/guide/crashes.md#hold-messages-for-entities-and-singletons).",
-        _self.Path.ToStringWithoutAddress(), home.Path.Address, Describe(limit));
+        "{Recipient} holds messages since {Node} stopped responding. {Limit} They may be lost ({Help}).",
+        _self.Path.ToStringWithoutAddress(), home.Path.Address, Describe(limit),
+        Manual.At("docs/guide/crashes.md#hold-messages-for-entities-and-singletons"));
 
     /// <summary>Whether a proxy would have put a message into its own buffer, instead of sending it.</summary>
     private static bool WasBuffered(in HeldMessage held) => held.Size == 0;

@@ -28,7 +28,7 @@ internal sealed class FeatureChecks(ILoggingAdapter log)
         var text = $"{feature} has failed at {actor.ToStringWithoutAddress()} ({fault.GetType().Name}). "
             + "That actor continues as with Akka alone.";
         _off.TryAdd(feature, Problem.Warning(NodeProblemKind.FeatureOff, text));
-        log.Error(fault, "{Problem} Please report this (docs/troubleshooting.md#a-feature-is-off).", text);
+        log.Error(fault, "{Problem} Please report this ({Help}).", text, Manual.At("docs/troubleshooting.md#a-feature-is-off"));
     }
 
     /// <summary>Says if Akka is newer than the one that this assembly was built with, which is the one of the specs.</summary>
@@ -40,7 +40,7 @@ internal sealed class FeatureChecks(ILoggingAdapter log)
             return;
         log.Info(
             "Akka {Version} is newer than {Tested}, with which this ActorUdp was tested. A node can check the names of Akka's "
-                + "internals, but not their behaviour (docs/reference/upgrades.md#upgrade-akkanet).",
-            used.ToString(3), tested.ToString(3));
+                + "internals, but not their behaviour ({Help}).",
+            used.ToString(3), tested.ToString(3), Manual.At("docs/reference/upgrades.md#upgrade-akkanet"));
     }
 }

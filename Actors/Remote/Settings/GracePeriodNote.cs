@@ -1,4 +1,5 @@
 using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
 
 namespace ActorUdp.Remote.Settings;
 
@@ -15,6 +16,6 @@ internal static class GracePeriodNote
             return null;
         return $"This node runs {settings.Platform.Place}, so it assumes that it may live for "
             + $"{SettingUnits.Format(settings.GracePeriod)} after SIGTERM. If your platform allows another time, set "
-            + "actor-udp.grace-period (docs/guide/deployments.md#how-long-a-node-needs-to-stop).";
+            + $"actor-udp.grace-period ({Manual.At("docs/guide/deployments.md#how-long-a-node-needs-to-stop")}).";
     }
 }

@@ -1,3 +1,5 @@
+using ActorUdp.Diagnostics;
+
 namespace ActorUdp.Remote.Settings;
 
 /// <summary>
@@ -22,7 +24,7 @@ internal sealed class OtherProtocols(LocalNode local)
         }
         var problem =
             $"This node can't reach {node}: {(node.Protocol == Plain ? "only this node uses" : "only that node uses")} TLS. "
-            + "Use TLS on all nodes or on none (docs/guide/security.md).";
+            + $"Use TLS on all nodes or on none ({Manual.At("docs/guide/security.md")}).";
         if (Interlocked.CompareExchange(ref _problem, problem, null) is null)
             local.Log.Error("{Problem}", problem);
         return node;

@@ -1,4 +1,5 @@
 using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
 using Akka.Cluster;
 using static ActorUdp.Configuration.ConfigurationProblem;
 
@@ -11,13 +12,14 @@ internal static class RiskySettings
     private const string Margin = "akka.cluster.down-removal-margin";
     private const string Downing = "akka.cluster.downing-provider-class";
     private const string AutoDown = "akka.cluster.auto-down-unreachable-after";
-    private const string SetMargin = $"Set {Margin} = 20 s (docs/guide/crashes.md#why-akka-waits)";
 
     // Akka's default.
     private static readonly TimeSpan _margin = TimeSpan.FromSeconds(20);
 
     // A longer pause is meant for a debugger.
     private static readonly TimeSpan _longestPause = TimeSpan.FromMinutes(5);
+
+    private static string SetMargin => $"Set {Margin} = 20 s ({Manual.At("docs/guide/crashes.md#why-akka-waits")})";
 
     public static IEnumerable<ConfigurationProblem> Find(Config config, UdpSettings settings, bool hasCluster) =>
     [
@@ -37,7 +39,8 @@ internal static class RiskySettings
         {
             yield return Warning(
                 "actor-udp.tls.mode", settings.TlsMode == TlsMode.Use ? "use" : "accept",
-                $"{Open}. Continue with the rounds until the mode is require (docs/guide/security.md#secure-a-running-cluster)");
+                $"{Open}. Continue with the rounds until the mode is require "
+                    + $"({Manual.At("docs/guide/security.md#secure-a-running-cluster")})");
         }
         else if (settings is { TlsAcceptPlain: true, TlsEnabled: true, TlsMode: TlsMode.Auto })
         {

@@ -1,3 +1,4 @@
+using ActorUdp.Diagnostics;
 using Akka.Cluster;
 
 namespace ActorUdp.Remote.Sharding;
@@ -38,7 +39,7 @@ internal sealed class CoordinatorCheck(ILoggingAdapter log, string type, string 
             "{ShardType}: The shard coordinator keeps its state in the in-memory journal {Journal}. When the coordinator moves "
                 + "to another node, that state is lost, and entities can run on two nodes at once. Set "
                 + "akka.cluster.sharding.state-store-mode = ddata (with Akka.Hosting: ShardOptions.StateStoreMode), or use a "
-                + "journal that all nodes share. Stop all nodes for this change (docs/guide/deployments.md#prepare-sharding).",
-            type, journal);
+                + "journal that all nodes share. Stop all nodes for this change ({Help}).",
+            type, journal, Manual.At("docs/guide/deployments.md#prepare-sharding"));
     }
 }

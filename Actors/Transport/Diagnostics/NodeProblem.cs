@@ -19,7 +19,10 @@ public sealed record NodeProblem
     /// <summary>Whether it does harm now. The dashboard then shows it in red, and otherwise in yellow.</summary>
     public required bool IsBad { get; init; }
 
-    /// <summary>The section of ActorUdp's documentation that says what to do: <c>docs/troubleshooting.md#…</c>.</summary>
+    /// <summary>
+    /// The address of the section in ActorUdp's manual that says what to do. Packages that were built without an address have
+    /// its path in the repository: <c>docs/troubleshooting.md#…</c>.
+    /// </summary>
     public required string Help { get; init; }
 
     /// <summary>

@@ -63,7 +63,7 @@ internal sealed record Problem(NodeProblemKind Kind, string Text, bool IsBad, Pr
     /// <summary>The anchor in docs/troubleshooting.md. Set it if the section of its kind is about something else.</summary>
     public string Section { get => field ?? SectionOf(Kind); init; }
 
-    public string Help => $"docs/troubleshooting.md#{Section}";
+    public string Help => Manual.At($"docs/troubleshooting.md#{Section}");
 
     public static Problem Note(NodeProblemKind kind, string text) => new(kind, text, IsBad: false, ProblemHealth.Healthy);
 

@@ -1,4 +1,5 @@
 using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
 
 namespace ActorUdp.Security;
 
@@ -57,7 +58,7 @@ internal static class Protection
         {
             return $"{name} is set, but this node would accept connections without TLS. To require TLS, set {Mode} = require. "
                 + $"To accept them, as in a running cluster without TLS, set {Mode} = accept "
-                + "(docs/guide/security.md#secure-a-running-cluster).";
+                + $"({Manual.At("docs/guide/security.md#secure-a-running-cluster")}).";
         }
         if (name is not null && akka.Open is { } open)
             return $"{name} is set, but anyone could still connect without TLS to {open}";

@@ -1,4 +1,5 @@
 using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
 using ActorUdp.Remote;
 using ActorUdp.Remote.Settings;
 using ActorUdp.Remote.Sharding;
@@ -185,7 +186,8 @@ internal static class NodeFile
             yield return ConfigurationProblem.Note(
                 Mode, "persistence",
                 "unless the program sets another store, the shard coordinator keeps its state in the in-memory journal, and entities "
-                    + "can run on two nodes at once. Set ddata, or use a shared journal (docs/guide/deployments.md#prepare-sharding)");
+                    + "can run on two nodes at once. Set ddata, or use a shared journal "
+                    + $"({Manual.At("docs/guide/deployments.md#prepare-sharding")})");
         }
     }
 

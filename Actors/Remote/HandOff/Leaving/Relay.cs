@@ -1,3 +1,4 @@
+using ActorUdp.Diagnostics;
 using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote.HandOff;
@@ -8,6 +9,8 @@ namespace ActorUdp.Remote.HandOff;
 /// </summary>
 internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
 {
+    private const string Guarantees = "docs/guide/deployments.md#what-is-guaranteed";
+
     private const string Question = "actor-udp-relay ";
 
     private readonly Lock _lock = new();
@@ -178,18 +181,18 @@ internal sealed class Relay : IRelayOutput<Envelope, IActorRef>
             _hasWarned = true;
             _local.Log.Warning(
                 "{Recipient} has stopped, and {Problem}. Messages to it may be lost, and are then dead letters. The first is a "
-                    + "{MessageType} (docs/guide/deployments.md#what-is-guaranteed).",
+                    + "{MessageType} ({Help}).",
                 Actor.Path.ToStringWithoutAddress(),
                 isFull ? $"{HandOffLimits.Held} messages already wait for another node" : "no other node has taken over",
-                Envelopes.Open(message.Message)?.GetType());
+                Envelopes.Open(message.Message)?.GetType(),
+                Manual.At(Guarantees));
         }
         letters.Tell(new DeadLetter(message.Message, sender, Actor), sender);
     }
 
     void IRelayOutput<Envelope, IActorRef>.OnUnconfirmed(IActorRef target) => _local.Log.Warning(
-        "{Recipient} has stopped, and {Node} hasn't confirmed the last messages that it got instead. They may be lost "
-            + "(docs/guide/deployments.md#what-is-guaranteed).",
-        Actor.Path.ToStringWithoutAddress(), target.Path.Address);
+        "{Recipient} has stopped, and {Node} hasn't confirmed the last messages that it got instead. They may be lost ({Help}).",
+        Actor.Path.ToStringWithoutAddress(), target.Path.Address, Manual.At(Guarantees));
 
     private static (long Value, bool IsSearch)? NumberOf(string id) => id.StartsWith(Question, StringComparison.Ordinal)
         && id.Split(' ', 3) is var words && long.TryParse(words[1], out var number) ? (number, words.Length > 2) : null;

@@ -1,3 +1,4 @@
+using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using Deadline = ActorUdp.Protocol.Deadline;
@@ -108,7 +109,7 @@ internal sealed class KnownFlow(LocalNode local, IMembers? members, IPortChecker
             return;
         local.Log.Warning(
             "The member {Node} couldn't be dialed for a minute. Its messages use the connection that it has opened. Two such "
-                + "members can't reach each other, so check its firewall and its name (docs/reference/network.md).",
-            link.Peer.HostAndPort);
+                + "members can't reach each other, so check its firewall and its name ({Help}).",
+            link.Peer.HostAndPort, Manual.At("docs/reference/network.md"));
     }
 }
