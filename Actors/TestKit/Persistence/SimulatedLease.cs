@@ -23,6 +23,8 @@ internal sealed class SimulatedLease(LeaseSettings settings, ExtendedActorSystem
     // Null: the lease isn't held.
     private volatile ICancelable? _renewals;
 
+    private int _releases;
+
     private TimeoutSettings Times => Settings.TimeoutSettings;
 
     private bool ReachesStore => _network.Leases.IsAvailable
@@ -32,24 +34,30 @@ internal sealed class SimulatedLease(LeaseSettings settings, ExtendedActorSystem
 
     public override Task<bool> Acquire() => Acquire(null);
 
-    public override Task<bool> Acquire(Action<Exception?>? leaseLostCallback) => Call(() =>
+    public override Task<bool> Acquire(Action<Exception?>? leaseLostCallback)
+    {
+        var releasesBefore = Volatile.Read(ref _releases);
+
+        // A release that has overtaken this call must not leave the lease held.
+        return Call(() => Volatile.Read(ref _releases) == releasesBefore && TryTake(leaseLostCallback));
+    }
+
+    /// <summary>It takes no virtual time, also if it fails, because a shard that stops blocks until it has ended.</summary>
+    public override Task<bool> Release()
+    {
+        Interlocked.Increment(ref _releases);
+        StopRenewals();
+        return ReachesStore ? Task.FromResult(TryHold(TimeSpan.Zero)) : Task.FromException<bool>(NoAnswer());
+    }
+
+    private bool TryTake(Action<Exception?>? onLost)
     {
         if (!TryHold(Times.HeartbeatTimeout))
             return false;
-        _onLost = leaseLostCallback;
-        _renewals ??= system.Scheduler.Advanced.ScheduleRepeatedlyCancelable(Times.HeartbeatInterval, Times.HeartbeatInterval, Renew);
+        _onLost = onLost;
+        _renewals ??=
+            system.Scheduler.Advanced.ScheduleRepeatedlyCancelable(Times.HeartbeatInterval, Times.HeartbeatInterval, Renew);
         return true;
-    });
-
-    public override Task<bool> Release()
-    {
-        StopRenewals();
-        return Call(() =>
-        {
-            // An earlier Acquire may have ended meanwhile.
-            StopRenewals();
-            return TryHold(TimeSpan.Zero);
-        });
     }
 
     private bool TryHold(TimeSpan duration) => _network.Leases.TryHold(Settings.LeaseName, Settings.OwnerName, duration);
