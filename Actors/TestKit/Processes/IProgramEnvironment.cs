@@ -15,6 +15,9 @@ internal interface IProgramEnvironment
     /// <summary>The program's own handlers of SIGTERM.</summary>
     ConcurrentQueue<Action<PosixSignalContext>> SigtermHandlers { get; }
 
+    /// <summary>The program's standard input.</summary>
+    ProgramConsole Console { get; }
+
     /// <summary>Returns an environment variable. Null: the test's process decides.</summary>
     string? VariableOf(string name);
 

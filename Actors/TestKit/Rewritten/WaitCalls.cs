@@ -1,22 +1,17 @@
-using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 using ActorUdp.TestKit.Processes;
-using ActorUdp.TestKit.Time;
 
 namespace ActorUdp.TestKit.Rewritten;
 
-/// <summary>The entry point of a program may wait for its end in these ways, while virtual time passes. Nobody types at its console.</summary>
+/// <summary>The entry point of a program may wait for its end in these ways, while virtual time passes.</summary>
 [Replaces(typeof(Console))]
 [Replaces(typeof(WaitHandle))]
 [Replaces(typeof(SemaphoreSlim))]
 [Replaces(typeof(Thread))]
 internal static class WaitCalls
 {
-    // The threads of programs that wait for the console.
-    private static readonly ConditionalWeakTable<Thread, object?> _readers = [];
-
-    private static bool IsOfProgram => NodeProcess.Current?.Environment is not null;
+    private static ProgramConsole? OfProgram => NodeProcess.Current?.Environment?.Console;
 
     public static string? ReadLine() => GetIn().ReadLine();
 
@@ -24,11 +19,11 @@ internal static class WaitCalls
 
     public static ConsoleKeyInfo ReadKey() => ReadKey(intercept: false);
 
-    public static ConsoleKeyInfo ReadKey(bool intercept) => IsOfProgram ? throw WaitForInput() : Console.ReadKey(intercept);
+    public static ConsoleKeyInfo ReadKey(bool intercept) => OfProgram?.ReadKey() ?? Console.ReadKey(intercept);
 
-    public static bool GetKeyAvailable() => !IsOfProgram && Console.KeyAvailable;
+    public static bool GetKeyAvailable() => OfProgram is null && Console.KeyAvailable;
 
-    public static TextReader GetIn() => IsOfProgram ? new NoInput() : Console.In;
+    public static TextReader GetIn() => OfProgram ?? Console.In;
 
     // A mutex belongs to the thread that takes it.
     public static bool WaitOne(WaitHandle handle) => (handle is not Mutex && TryWait(() => IsSet(handle))) || handle.WaitOne();
@@ -42,9 +37,10 @@ internal static class WaitCalls
     public static void Join(Thread thread)
     {
         // Virtual time doesn't wait for a thread, so it must not pass while one works.
-        if (IsOfProgram)
-            SpinWait.SpinUntil(() => thread.Join(1) || _readers.TryGetValue(thread, out _));
-        if (!TryWait(() => thread.Join(0)))
+        var console = OfProgram;
+        if (console is not null)
+            SpinWait.SpinUntil(() => thread.Join(1) || console.HasReader(thread));
+        if (!TryWait(() => thread.Join(0) || console!.HasEndedFor(thread)))
             thread.Join();
     }
 
@@ -55,30 +51,6 @@ internal static class WaitCalls
     private static bool TryWait(Func<bool> until) => NodeProcess.Current?.Environment is { } program && (until() || program.TryWait(until));
 
     private static bool IsSet(WaitHandle handle) => !handle.SafeWaitHandle.IsClosed && handle.WaitOne(0);
-
-    private static NotSupportedException WaitForInput()
-    {
-        TryWaitForEver();
-
-        // An exception on a thread of the program would end the test's process.
-        if (!Turns.HasThread && !Thread.CurrentThread.IsThreadPoolThread)
-        {
-            _readers.Add(Thread.CurrentThread, null);
-            Thread.CurrentThread.IsBackground = true;
-            Thread.Sleep(Timeout.Infinite);
-        }
-        return new("A simulated program can only wait for the console in its entry point, before any await with ConfigureAwait(false), "
-            + "so let it use Console.In.ReadLineAsync() here.");
-    }
-
-    private sealed class NoInput : TextReader
-    {
-        public override int Read() => throw WaitForInput();
-
-        public override Task<string?> ReadLineAsync() => new TaskCompletionSource<string?>().Task;
-
-        public override ValueTask<string?> ReadLineAsync(CancellationToken cancellationToken) => new(ReadLineAsync().WaitAsync(cancellationToken));
-    }
 }
 
 /// <summary>

@@ -219,6 +219,8 @@ internal sealed class ProgramApplication : HostedApplication
         return services.AddSingleton<IHost>(all =>
         {
             Use((IHost)create(all));
+            var lifetime = all.GetRequiredService<IHostApplicationLifetime>();
+            _environment.Console.EndWithHost(lifetime.ApplicationStopping, lifetime.ApplicationStopped);
             return new ProgramsHost(this);
         });
     }

@@ -29,6 +29,7 @@ internal sealed class ProgramEnvironment : IProgramEnvironment, IDisposable
     {
         var assembly = program.GetName().Name!;
         _exit = exit;
+        Console = new(this, process);
         _appConfig = new(() => OpenAppConfig(program));
         Folder = Path.GetFullPath(options.ContentRoot ?? ProjectFolderOf(assembly) ?? AppContext.BaseDirectory);
         if (!Directory.Exists(Folder))
@@ -53,6 +54,8 @@ internal sealed class ProgramEnvironment : IProgramEnvironment, IDisposable
     public System.Configuration.Configuration? AppConfig => _appConfig.Value;
 
     public ConcurrentQueue<Action<PosixSignalContext>> SigtermHandlers { get; } = [];
+
+    public ProgramConsole Console { get; }
 
     /// <inheritdoc cref="CreateSystem"/>
     public required Func<string, ActorSystemSetup, ActorSystem?> SystemFactory { private get; init; }
