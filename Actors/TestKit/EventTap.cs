@@ -9,9 +9,11 @@ internal sealed class EventTap(ExtendedActorSystem system, string name, Action<o
 
     /// <param name="system">The system.</param>
     /// <param name="seen">Called on the thread that publishes.</param>
-    public static void Watch<T>(ActorSystem system, Action<T> seen)
+    /// <param name="name">Null: that of the type. A system ignores a second tap with the same name.</param>
+    public static void Watch<T>(ActorSystem system, Action<T> seen, string? name = null)
     {
-        var tap = new EventTap((ExtendedActorSystem)system, $"simulated-network-{typeof(T).Name}", published => seen((T)published));
+        name ??= typeof(T).Name;
+        var tap = new EventTap((ExtendedActorSystem)system, $"simulated-network-{name}", published => seen((T)published));
         system.EventStream.Subscribe(tap, typeof(T));
     }
 

@@ -1,3 +1,4 @@
+using ActorUdp.TestKit.Limits;
 using ActorUdp.TestKit.Processes;
 using ActorUdp.TestKit.Search;
 using ActorUdp.TestKit.Time;
@@ -146,6 +147,24 @@ public sealed partial class SimulatedNetwork
         return _time as VirtualTime ?? throw RealTime.NotVirtual(caller);
     }
 
+    private void WatchLimits(VirtualTime time)
+    {
+        time.Spec.Begin().Dispose();
+        NodeAdded += node => Probes.Watch(node.System);
+        if (!RealTimer.IsSupported)
+            Noted.Add($"With .NET {Environment.Version}, limits on the real clock ignore virtual time. Upgrade ActorUdp.");
+    }
+
+    /// <summary>Begins a shutdown, during which the test may make other calls.</summary>
+    private Task Leave(SimulatedNode node)
+    {
+        if (_time is not VirtualTime time)
+            return End([node]);
+        Task? left = null;
+        left = End([node], ended => time.Follow(ended, _longestShutdown, () => left));
+        return left;
+    }
+
     /// <summary>Adds what is known about the nodes to a timeout: that of a wait, or that of an awaited <c>Ask</c>.</summary>
     private async Task Explain(Task wait, Task? awaited)
     {
@@ -160,6 +179,13 @@ public sealed partial class SimulatedNetwork
         catch (AskTimeoutException e)
         {
             throw new AskTimeoutException(Diagnosis.Of(this, e.Message));
+        }
+        catch (ActorNotFoundException e)
+        {
+            OwnAddresses.CheckPeers();
+            if (FindFailure() is null)
+                throw;
+            throw new ActorNotFoundException(Diagnosis.Of(this, e.Message), e);
         }
     }
 

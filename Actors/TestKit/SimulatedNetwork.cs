@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using ActorUdp.Protocol;
 using ActorUdp.Sockets;
 using ActorUdp.TestKit.Network;
+using ActorUdp.TestKit.Persistence;
 using ActorUdp.TestKit.Rewritten;
 using ActorUdp.TestKit.Search;
 using ActorUdp.TestKit.Time;
@@ -39,13 +40,18 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
         _patience = patience ?? TimeSpan.FromSeconds(30);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(_patience, TimeSpan.Zero, nameof(patience));
         Time = time;
-        _time = time == SimulatedTime.Virtual ? new VirtualTime(_patience, seed) : new RealTime();
+        _time = time == SimulatedTime.Virtual ? new VirtualTime(_patience, seed) { Warnings = Noted } : new RealTime();
         _beginning = _time.Now;
         _fabric = new Fabric(seed, () => _time.Now, _time.Arriving) { Timers = _time.Provider };
         _time.Fabric = _fabric;
         Clock = (_time as VirtualTime)?.Turns.Clock ?? _time.Provider;
         (Story, Lives) = (new(this), new(this));
         Leases = new(this);
+        MemoryJournals = new(this);
+        OwnAddresses = new(this);
+        NodeAdded += OwnAddresses.Watch;
+        if (_time is VirtualTime virtualTime)
+            WatchLimits(virtualTime);
     }
 
     /// <summary>Determines all random events, such as losses.</summary>
@@ -132,6 +138,10 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
 
     internal Lives Lives { get; }
 
+    internal OwnAddresses OwnAddresses { get; }
+
+    internal MemoryJournals MemoryJournals { get; }
+
     internal SimulatedDatabase? Database { get; private set; }
 
     /// <summary>
@@ -214,6 +224,10 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
             return _akkaAlone.GetValueOrDefault(name, IsAkkaAlone);
     }
 
+    internal static bool CanBeName(string name) => PeerAddress.TryParse($"{name}:1", out _)
+        && !System.Net.IPAddress.TryParse(name, out _)
+        && !name.Equals("localhost", StringComparison.OrdinalIgnoreCase);
+
     private void RequireTcp(string caller)
     {
         _ = Virtual(caller);
@@ -224,7 +238,7 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
     private static void ThrowIfBadName(string name)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
-        if (!PeerAddress.TryParse($"{name}:1", out _) || System.Net.IPAddress.TryParse(name, out _) || name.Equals("localhost", StringComparison.OrdinalIgnoreCase))
+        if (!CanBeName(name))
             throw new ArgumentException($"'{name}' can't be a node's name: it must be usable as a host name in udp://name:port, and be neither an address nor localhost.", nameof(name));
     }
 

@@ -83,8 +83,17 @@ internal sealed class AssemblyRewriter(ModuleDefinition module, Replacements rep
 
     private void Rewrite(MethodDefinition method)
     {
-        Redirect(method.Body);
         var editor = new MethodEditor(method, replacements);
+        if (module.Assembly.Name.Name == Exclusions.AkkasTestKit)
+            SpecClockCalls.Add(editor);
+        else
+            Simulate(method, editor);
+        _hasChanged |= editor.HasChanged;
+    }
+
+    private void Simulate(MethodDefinition method, MethodEditor editor)
+    {
+        Redirect(method.Body);
         SocketGuards.Add(editor);
         RelativePaths.Add(editor);
         BuilderCalls.Add(editor);
@@ -94,7 +103,6 @@ internal sealed class AssemblyRewriter(ModuleDefinition module, Replacements rep
         // Whatever an async method has awaited, it continues here.
         if (IsAsync(method))
             editor.Prepend([editor.CallOf("Escapes", "Check")]);
-        _hasChanged |= editor.HasChanged;
     }
 
     private void Redirect(MethodBody body)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Akka.IO;
@@ -20,6 +21,8 @@ internal static class TestKitInternals
     private const string References = "_actorRefResolveThreadLocalCache", OfThreads = "_current";
     private const string QuerySystem = "_system";
     private const string TcpManager = "<Manager>k__BackingField";
+    private const string Plugins = "_plugins", Pipelines = "_pipelines";
+    private const string Promise = "Akka.Actor.PromiseActorRef";
 
     /// <summary>What the virtual timeouts of all nodes need.</summary>
     public static AkkaFeature Asks { get; } = new(
@@ -44,6 +47,11 @@ internal static class TestKitInternals
     public static Lazy<object?> VersionCounter { get; } = new(() => AkkaEntry.FindType($"{Data}.VersionVector", Data)
         ?.GetField("Counter", BindingFlags.Static | BindingFlags.NonPublic)?.GetValue(null));
 
+    /// <summary>
+    /// The actor of a probe. Its first argument writes to the probe's channel. Null: the test lacks Akka's TestKit.
+    /// </summary>
+    public static Type? Probe { get; } = Type.GetType("Akka.TestKit.Internal.InternalTestActor, Akka.TestKit");
+
     /// <summary>Whether the continuations of an assembly's tasks can run in turn with the actors.</summary>
     public static bool HasShortTasks(string? assembly) => assembly is AkkaEntry.Core or AkkaEntry.Remote or AkkaEntry.Cluster
         or AkkaEntry.Sharding or AkkaEntry.Tools or AkkaEntry.Persistence or Data;
@@ -59,6 +67,36 @@ internal static class TestKitInternals
     /// <summary>The timer of an Ask, from the first continuation of its task. Null: it has none.</summary>
     public static (CancellationTokenSource? Timer, TimeSpan? Timeout) TimeoutOf(Delegate? continuation) =>
         (Read(continuation?.Target, AskTimer) as CancellationTokenSource, Read(continuation?.Target, AskTimeout) as TimeSpan?);
+
+    /// <summary>
+    /// The provider of a variable's value, if that is the actor with which <c>GracefulStop</c> waits, or a closure with it.
+    /// </summary>
+    public static IActorRefProvider? ProviderOfPromise(object? variable) =>
+        variable?.GetType().DeclaringType?.FullName == Promise
+            ? variable.GetType().GetFields(AkkaEntry.Any).Select(field => field.GetValue(variable)).OfType<IInternalActorRef>()
+                .FirstOrDefault()?.Provider
+            : null;
+
+    /// <summary>Akka's own way to add a plugin isn't thread-safe, and doesn't apply to a type that has had an actor.</summary>
+    public static void AddPluginForProbes(ActorSystem system, IActorProducerPlugin plugin)
+    {
+        var resolver = ((ExtendedActorSystem)system).ActorPipelineResolver;
+        List<IActorProducerPlugin> plugins = [.. (List<IActorProducerPlugin>)Read(resolver, Plugins)!, plugin];
+        FieldOf(resolver.GetType(), Plugins)!.SetValue(resolver, plugins);
+        ((System.Collections.IDictionary)Read(resolver, Pipelines)!).Remove(Probe!);
+    }
+
+    /// <summary>Which methods of Akka's TestKit have begun a wait for a message.</summary>
+    public static (bool ExpectsNone, bool Peeks) KindOfProbesWait(StackTrace callers)
+    {
+        var types = callers.GetFrames().Select(frame => frame.GetMethod()?.DeclaringType);
+        string[] methods =
+            [.. types.Where(type => type?.IsNested == true && type.Assembly == Probe!.Assembly).Select(type => type!.Name)];
+
+        // A wait may begin in the continuation of another one, which is then further down in the stack.
+        return (methods.Take(2).Any(name => name.Contains("ExpectNoMsg", StringComparison.Ordinal)),
+            methods.FirstOrDefault()?.Contains("Peek", StringComparison.Ordinal) == true);
+    }
 
     /// <summary>
     /// Empties the caches of actor references that each thread has for a system. They refer to their own provider, so they would
@@ -121,6 +159,25 @@ internal static class TestKitInternals
     /// <summary>Whether a class is one of Akka's persistence plugins that only keep their data in memory.</summary>
     public static bool IsInMemory(string type) => IsLocalPersistence(type) && type.Contains("Memory", StringComparison.Ordinal);
 
+    /// <summary>Whether a class is Akka's default journal.</summary>
+    public static bool IsMemoryJournal(string type) =>
+        type.Split(',', StringSplitOptions.TrimEntries)
+            is [$"{AkkaEntry.Persistence}.Journal.MemoryJournal", AkkaEntry.Persistence, ..];
+
+    public static bool HasStopped(IActorRef actor) => actor is ActorRefWithCell { Underlying.IsTerminated: true };
+
+    /// <summary>The role on whose nodes a region, a singleton's proxy or a router looks for actors. Null: it has none.</summary>
+    public static string? RoleOf(Props props)
+    {
+        var ofRouter = props.RouterConfig.GetType().GetProperty("Settings")?.GetValue(props.RouterConfig);
+        var settings =
+            props.Arguments.Append(ofRouter).OfType<object>().Where(one => IsIn(one.GetType().FullName!, AkkaEntry.Cluster));
+        return settings.Select(one => ValueOf(one, "Role") ?? ValueOf(one, "UseRole")).FirstOrDefault(role => role is [_, ..]);
+
+        static string? ValueOf(object owner, string name) =>
+            (Read(owner, name) ?? Read(owner, $"<{name}>k__BackingField")) as string;
+    }
+
     /// <summary>Whether a class is one of Akka's persistence plugins for a database.</summary>
     public static bool IsExternalPersistence(string type) =>
         IsIn(type, AkkaEntry.Persistence) && !IsLocalPersistence(type) && !IsIn(type, "Akka.Persistence.Query");
@@ -141,6 +198,13 @@ internal static class TestKitInternals
             Section("akka.remote.backoff-remote-dispatcher", "fork-join-executor", hasRemoting),
             Section("akka.remote.watch-failure-detector", "heartbeat-interval", hasRemoting),
             Section("akka.cluster.failure-detector", "heartbeat-interval", hasCluster),
+
+            AkkaEntry.Member(typeof(ActorProducerPipelineResolver).FullName!, Plugins),
+            AkkaEntry.Member(typeof(ActorProducerPipelineResolver).FullName!, Pipelines),
+
+            // LimitSpec in Specs/Applications.
+            AkkaEntry.Later($"{Promise} in the closures of its method Apply", AkkaEntry.Core),
+            AkkaEntry.Later("the channel of InternalTestActor, the waits for it, and the AsyncLocal of Within", "Akka.TestKit"),
 
             // The_versions_of_Distributed_Data_repeat in Specs/VirtualClock.
             AkkaEntry.Later($"the field {Data}.VersionVector.Counter", Data),

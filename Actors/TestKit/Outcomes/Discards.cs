@@ -14,7 +14,10 @@ internal sealed class Discards(SimulatedNetwork network)
     // Messages that have counted when they were sent. One object may be sent several times.
     private readonly Dictionary<object, int> _counted = new(ReferenceEqualityComparer.Instance);
 
-    public int Count { get; private set; }
+    private readonly List<(TimeSpan At, string Kind)> _deadLetters = [];
+
+    /// <summary>The messages to a node that had ended, or across a long partition. Only a fault causes them.</summary>
+    public int Hopeless { get; private set; }
 
     /// <summary>The node that is separated from all others until one side has ended. Null: there is none.</summary>
     public string? CutOff { get; set; }
@@ -58,13 +61,29 @@ internal sealed class Discards(SimulatedNetwork network)
             if (_counted.GetValueOrDefault(content) > 0)
                 _counted[content]--;
             else
-                Count++;
+                _deadLetters.Add((network.Elapsed, KindOf(letter, content)));
         }
+    }
+
+    /// <summary>Counts the other dead letters, by their kind.</summary>
+    public Dictionary<string, int> DeadLettersSince(TimeSpan from)
+    {
+        lock (_counted)
+            return _deadLetters.Where(letter => letter.At >= from).CountBy(letter => letter.Kind).ToDictionary();
+    }
+
+    // The names of entities and of temporary actors vary, so only the top of a path counts.
+    private static string KindOf(AllDeadLetters letter, object content)
+    {
+        var path = letter.Recipient.Path;
+        var top = path.Elements is [TestKitInternals.Guardian, var name, ..] ? name : path.Elements.ElementAtOrDefault(0);
+        var isRemote = letter.Recipient is IActorRefScope { IsLocal: false };
+        return $"{letter.GetType().Name} {content.GetType().FullName} {top} {isRemote}";
     }
 
     private static string? MakerOf(Assembly assembly) => assembly.GetCustomAttribute<AssemblyCompanyAttribute>()?.Company;
 
-    private static bool IsOwn(IActorRef recipient) =>
+    public static bool IsOwn(IActorRef recipient) =>
         recipient.Path.Elements is [TestKitInternals.Guardian, var name, ..] && name.StartsWith("actor-udp", StringComparison.Ordinal);
 
     private void Add(object content, int count)
@@ -72,7 +91,7 @@ internal sealed class Discards(SimulatedNetwork network)
         lock (_counted)
         {
             _counted[content] = _counted.GetValueOrDefault(content) + count;
-            Count += count;
+            Hopeless += count;
         }
     }
 }

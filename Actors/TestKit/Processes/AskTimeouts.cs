@@ -14,6 +14,9 @@ internal sealed class AskTimeouts(NodeProcess process, TimeProvider clock, TimeS
     private readonly ConcurrentDictionary<string, IInternalActorRef> _callers = TestKitInternals.CallersOf(process.System!);
     private readonly ConcurrentDictionary<string, CancellationTokenSource?> _known = [];
 
+    /// <summary>The tasks of all open calls.</summary>
+    public IEnumerable<Task> Open => _callers.Values.Select(TestKitInternals.AnswerOf).OfType<Task>();
+
     /// <summary>Finds new calls. Call it before the clock moves.</summary>
     /// <returns>Whether there were any.</returns>
     public bool Adopt()

@@ -20,6 +20,7 @@ internal static class HostConfig
     {
         Refuse(config, hasDatabase: network.Database is not null);
         WarnOfOtherSeeds(network, system, config);
+        network.OwnAddresses.Add(name, config);
 
         // WithActorUdp selects the cluster's provider also without WithClustering.
         var joins = provider is not ProviderSelection.Custom || config.HasPath("akka.cluster");

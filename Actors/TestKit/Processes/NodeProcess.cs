@@ -132,6 +132,7 @@ internal sealed class NodeProcess
     /// <summary>Runs other code on this thread, which must have the turn.</summary>
     public void Run(Action action) => Run(new ActionRunnable(() =>
     {
+        using (new NoSender())
         using (EnterContext())
             action();
     }));

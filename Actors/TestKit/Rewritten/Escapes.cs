@@ -25,9 +25,13 @@ internal static partial class Escapes
     /// <param name="what">Completes the words "A node's code".</param>
     public static void Report(string what)
     {
-        if (NodeProcess.Current is { } process && CallingFrames().FirstOrDefault() is { } caller && IsOfApplication(caller))
-            process.Warnings.AddEscape(what, PlaceOf(caller));
+        if (NodeProcess.Current is { } process && PlaceOfApplication() is { } place)
+            process.Warnings.AddEscape(what, place);
     }
+
+    /// <summary>The place from which the TestKit was called. Null: that isn't the code of an application or a test.</summary>
+    public static string? PlaceOfApplication() =>
+        CallingFrames().FirstOrDefault() is { } caller && IsOfApplication(caller) ? PlaceOf(caller) : null;
 
     /// <summary>
     /// Precedes each call of asynchronous I/O. If that needs a real thread, it takes the caller's place along in its context.

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using ActorUdp.TestKit.Limits;
 
 namespace ActorUdp.TestKit.Rewritten;
 
@@ -32,11 +33,16 @@ internal static class StopwatchCalls
             laps.Network = clock.Id;
             laps.SimulatedZero = AmbientClock.ToStopwatchTicks(clock.Read()) - before;
         }
+        else if (!watch.IsRunning && SpecClock.Current is { } time)
+        {
+            _laps.GetOrCreateValue(watch).StartInTest = (time.Turns.Clock.Id, time.Clock.GetUtcNow());
+        }
         watch.Start();
     }
 
     public static void Stop(Stopwatch watch)
     {
+        WarnIfOutrun(watch);
         long? shown = AmbientClock.Simulated is null ? null : GetElapsedTicks(watch);
         watch.Stop();
         if (shown is not null)
@@ -57,6 +63,7 @@ internal static class StopwatchCalls
 
     public static long GetElapsedTicks(Stopwatch watch)
     {
+        WarnIfOutrun(watch);
         _laps.TryGetValue(watch, out var laps);
         if (!watch.IsRunning || AmbientClock.Simulated is not { } clock)
             return watch.ElapsedTicks + (laps?.Correction ?? 0);
@@ -71,6 +78,20 @@ internal static class StopwatchCalls
 
     public static long GetElapsedMilliseconds(Stopwatch watch) => GetElapsed(watch).Ticks / TimeSpan.TicksPerMillisecond;
 
+    // A test may mean to measure real time, so this is no failure.
+    private static void WarnIfOutrun(Stopwatch watch)
+    {
+        if (!watch.IsRunning || !SpecClock.IsOfTest || SpecClock.Current is not { } time)
+            return;
+        if (!_laps.TryGetValue(watch, out var laps) || laps.StartInTest.Network != time.Turns.Clock.Id)
+            return;
+        if (time.Clock.GetUtcNow() - laps.StartInTest.At > watch.Elapsed && Escapes.PlaceOfApplication() is { } place)
+        {
+            time.Warnings.Add($"The test's Stopwatch in {place} shows real time, but more virtual time has passed. "
+                + "To check a limit, use network.Elapsed.");
+        }
+    }
+
     /// <summary>Times are in ticks of <see cref="Stopwatch"/>.</summary>
     private sealed class Laps
     {
@@ -79,6 +100,9 @@ internal static class StopwatchCalls
 
         /// <summary>The time of that network at which the stopwatch would have shown zero.</summary>
         public long SimulatedZero { get; set; }
+
+        /// <summary>The network that a test used when it started the stopwatch, and its time.</summary>
+        public (long Network, DateTimeOffset At) StartInTest { get; set; }
 
         /// <summary>What finished laps add to the real stopwatch.</summary>
         public long Correction { get; set; }

@@ -1,3 +1,5 @@
+using ActorUdp.TestKit.Limits;
+using ActorUdp.TestKit.Processes;
 using ActorUdp.TestKit.Time;
 
 namespace ActorUdp.TestKit.Rewritten;
@@ -25,6 +27,36 @@ internal static class TaskCalls
 
     public static Task<T> WaitAsync<T>(Task<T> task, TimeSpan timeout, CancellationToken token) =>
         task.WaitAsync(timeout, Clock, token);
+
+    public static bool Wait(Task task, int milliseconds) => Wait(task, TimeSpan.FromMilliseconds(milliseconds));
+
+    public static bool Wait(Task task, TimeSpan timeout)
+    {
+        var isLimit = timeout > TimeSpan.Zero && timeout.TotalMilliseconds <= int.MaxValue;
+        if (task.IsCompleted || !isLimit)
+            return task.Wait(timeout);
+        if (NodeProcess.Current is { Environment: { } program } process)
+        {
+            // Virtual time passes while an entry point waits.
+            using var limit = new CancellationTokenSource(timeout, process.Clock);
+            if (program.TryWait(() => task.IsCompleted || limit.IsCancellationRequested))
+                return task.Wait(TimeSpan.Zero);
+        }
+        return SpecClock.IsOfTest && SpecClock.Current is not null ? WaitInTest(task, timeout) : task.Wait(timeout);
+    }
+
+    // This wait gets a timer, because RealLimits can't see the timeout of a blocked thread.
+    private static bool WaitInTest(Task task, TimeSpan timeout)
+    {
+        using var limit = new CancellationTokenSource(timeout);
+        var limited = task.WaitAsync(limit.Token);
+
+        // The timer needs the thread pool, which may be starved.
+        Task.WaitAny([task, limited], timeout);
+        var hasExpired = limited.IsCanceled && limit.IsCancellationRequested;
+        limit.Cancel();
+        return !hasExpired && task.Wait(TimeSpan.Zero);
+    }
 }
 
 [Replaces(typeof(CancellationTokenSource))]

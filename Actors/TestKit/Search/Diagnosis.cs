@@ -5,13 +5,16 @@ internal static class Diagnosis
 {
     private const int MaximumNodes = 10;
     private const int MaximumEvents = 12;
+    private const int MaximumRoles = 2;
     private const int MaximumWarnings = 5;
 
     /// <param name="network">The network.</param>
     /// <param name="problem">The first line.</param>
     public static string Of(SimulatedNetwork network, string problem)
     {
+        network.OwnAddresses.CheckPeers();
         List<string> lines = [problem.ReplaceLineEndings(" ")];
+        lines.AddRange(Limit(MissingRoles.Of(network), MaximumRoles));
         AddPart(lines, "The first errors:", network.Story.FirstErrors);
         AddPart(lines, "The nodes:", Limit([.. network.Nodes.Select(node => $"  {Story.Shorten(StateOf(node))}")], MaximumNodes));
         if (!network.IsSearched)

@@ -52,8 +52,7 @@ internal static class TaskInternals
     /// <summary>The delegate of the first <c>ContinueWith</c> of a task. Null: there is none, or the task is complete.</summary>
     public static Delegate? FirstContinuationOf(Task task)
     {
-        var all = _continuations!.GetValue(task);
-        var first = all is List<object?> list ? list.FirstOrDefault() : all;
+        var first = Limits.Continuations.Of(task).FirstOrDefault();
         return _next!.DeclaringType!.IsInstanceOfType(first) && _next.GetValue(first) is Task next
             ? _action!.GetValue(next) as Delegate
             : null;

@@ -78,6 +78,9 @@ internal sealed class Turns : IDisposable
     /// <summary>The random numbers of rewritten code.</summary>
     public required Random ApplicationRandom { get; init; }
 
+    /// <summary>The limits of waits that the turns may end.</summary>
+    public required Limits.RealLimits Limits { get; init; }
+
     /// <summary>The versions of Distributed Data, if that is rewritten.</summary>
     public VersionCounter Versions { get; } = new();
 
@@ -122,7 +125,8 @@ internal sealed class Turns : IDisposable
         lock (_lock)
         {
             _stalled = TimeSpan.Zero;
-            _stuck = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            if (_stuck.Task.IsCompleted)
+                _stuck = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             return _stuck.Task;
         }
     }
@@ -215,7 +219,8 @@ internal sealed class Turns : IDisposable
     {
         lock (_lock)
             _pumped = true;
-        Enter(action, end: () => _pumped = false);
+        using (new NoSender())
+            Enter(action, end: () => _pumped = false);
     }
 
     /// <summary>Runs actors on this thread until no work is left and no other thread runs an actor.</summary>
@@ -500,6 +505,7 @@ internal sealed class Turns : IDisposable
     private void Work() => Enter(
         () =>
         {
+            using var noSender = new NoSender();
             while (BeginTurn() is { } turn)
             {
                 turn.Run();

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
 using ActorUdp.Protocol;
+using ActorUdp.TestKit.Limits;
 using ActorUdp.TestKit.Network;
 using ActorUdp.TestKit.Processes;
 using ActorUdp.TestKit.Rewritten;
@@ -35,10 +36,15 @@ internal sealed class VirtualTime : NetworkTime
     private readonly TimeSpan _patience;
     private readonly int _seed;
     private readonly ConcurrentDictionary<string, int> _randoms = new();
+    private readonly SemaphoreSlim _pump = new(1);
     private volatile Task _work = Task.CompletedTask;
     private ImmutableArray<AskTimeouts> _asksOutside = [];
     private int _busy;
     private int _steps;
+
+    // The test's open calls that run actors or advance the time by themselves, and when the last one has ended.
+    private int _calls;
+    private long _calledAt;
 
     /// <param name="patience">The maximum real time that an actor may take for one message.</param>
     /// <param name="seed">Determines Akka's random numbers.</param>
@@ -47,15 +53,35 @@ internal sealed class VirtualTime : NetworkTime
         (_patience, _seed) = (patience, seed);
         if (Rewriting.IsOn && !TaskInternals.IsSupported)
             throw new NotSupportedException($"The virtual clock doesn't work with .NET {Environment.Version}. Upgrade ActorUdp.");
+        Limits = new(this, Grace);
+        Spec = new(this);
         Turns = new Turns(patience, CreateRandom("network"))
         {
             Clock = new(Clock),
             ApplicationRandom = CreateRandom("application"),
+            Limits = Limits,
         };
         _known[_id] = this;
     }
 
+    /// <summary>How often a wait for other threads looks at them.</summary>
+    public static TimeSpan PollInterval { get; } = TimeSpan.FromMilliseconds(1);
+
     public SimulatedClock Clock { get; } = new();
+
+    public RealLimits Limits { get; }
+
+    public SpecClock Spec { get; }
+
+    public required Warnings Warnings { get; init; }
+
+    public TimeSpan Patience => _patience;
+
+    public bool IsDisposed => !_known.ContainsKey(_id);
+
+    /// <summary>The tasks of the calls of <c>Ask</c> that wait for an answer, on all nodes.</summary>
+    public IEnumerable<Task> OpenAsks =>
+        Processes.Values.Select(process => process.Asks).Concat(_asksOutside).SelectMany(asks => asks?.Open ?? []);
 
     public Turns Turns { get; }
 
@@ -105,6 +131,11 @@ internal sealed class VirtualTime : NetworkTime
         }
         """;
 
+    // The real time that other threads get, before a virtual limit counts against them.
+    private TimeSpan Grace => _patience / 10;
+
+    private bool IsFree => Volatile.Read(ref _calls) == 0;
+
     private long? NextEvent => (Fabric.NextArrival?.Value, Clock.NextDue) switch
     {
         ({ } arrival, { } due) => Math.Min(arrival, due),
@@ -113,10 +144,12 @@ internal sealed class VirtualTime : NetworkTime
 
     /// <summary>Returns the time that the configuration of a system or of a failure detector refers to.</summary>
     /// <exception cref="ConfigurationException">There is none, or its network has been disposed.</exception>
-    public static VirtualTime Of(Config config) =>
-        _known.TryGetValue(config.GetString(Key, "") ?? "", out var time)
-            ? time
-            : throw new ConfigurationException("The simulated network of this configuration has been disposed. Use SimulatedNetwork.ConfigFor of the network that the system belongs to.");
+    public static VirtualTime Of(Config config) => Find(config)
+        ?? throw new ConfigurationException("The simulated network of this configuration has been disposed. "
+            + "Use SimulatedNetwork.ConfigFor of the network that the system belongs to.");
+
+    /// <summary>Like <see cref="Of"/>, but returns null if there is none.</summary>
+    public static VirtualTime? Find(Config config) => _known.GetValueOrDefault(config.GetString(Key, "") ?? "");
 
     public override Task Moving => _work;
 
@@ -127,7 +160,7 @@ internal sealed class VirtualTime : NetworkTime
 
     public override string? Objection(ActorSystem system) =>
         system.Settings.SchedulerClass == NameOf<VirtualScheduler>()
-        && _known.GetValueOrDefault(system.Settings.Config.GetString(Key, "") ?? "") == this
+        && Find(system.Settings.Config) == this
         && system.Settings.Config.GetString(DispatcherKey, "") == NameOf<TurnsExecutorConfigurator>()
             ? null
             : $"{system.Name} doesn't use this network's virtual time. Create it with network.ConfigFor(\"{system.Name}\"), and don't change akka.scheduler.implementation or {DispatcherKey}";
@@ -135,7 +168,8 @@ internal sealed class VirtualTime : NetworkTime
     public override Task Advance(TimeSpan by) => Advance(by, unless: () => false);
 
     /// <summary>Like <see cref="Until(Func{bool}, TimeSpan)"/>, but reaching the limit is no error.</summary>
-    public Task Advance(TimeSpan by, Func<bool> unless) => Exclusively(() => Run(Clock.Now + MonotonicNanos.ToNanos(by), unless));
+    public Task Advance(TimeSpan by, Func<bool> unless) =>
+        Call(() => Exclusively(() => Run(Clock.Now + MonotonicNanos.ToNanos(by), unless)));
 
     /// <summary>Lets the seed draw the next actor after each message. Call it before the first node starts.</summary>
     public void DrawOrder()
@@ -144,39 +178,63 @@ internal sealed class VirtualTime : NetworkTime
         Turns.DrawOrder(CreateRandom("order"));
     }
 
-    public override Task Until(Func<bool> condition, TimeSpan atMost) => Exclusively(() =>
+    public override Task Until(Func<bool> condition, TimeSpan atMost) => Call(() => Exclusively(() =>
     {
         if (!Run(Clock.Now + MonotonicNanos.ToNanos(atMost), condition))
             throw new TimeoutException($"The condition did not become true within {atMost} of virtual time.");
-    });
+    }));
 
-    public override async Task Until(Task task, TimeSpan atMost)
+    public override Task Until(Task task, TimeSpan atMost) => Call(() => Paced(
+        task, atMost, mayAdvance: () => true, limit => Exclusively(() => Run(limit, () => task.IsCompleted, task))));
+
+    /// <summary>
+    /// Like <see cref="Until(Task, TimeSpan)"/>, but the test may make other calls meanwhile. So that those happen at the same
+    /// time in each run, this one only advances the time when the test waits for it.
+    /// </summary>
+    /// <param name="task">The task.</param>
+    /// <param name="atMost">The maximum virtual time.</param>
+    /// <param name="ofTest">Returns the task that the test has got. Null: it has none yet.</param>
+    public async Task Follow(Task task, TimeSpan atMost, Func<Task?> ofTest)
     {
-        var limit = Clock.Now + MonotonicNanos.ToNanos(atMost);
-        var start = Clock.Now;
-        var began = Stopwatch.GetTimestamp();
-        while (!task.IsCompleted)
-        {
-            var allowed = start + (Pace * (long)Stopwatch.GetElapsedTime(began).TotalNanoseconds);
-            await Exclusively(() => Run(Math.Min(limit, allowed), () => task.IsCompleted)).ConfigureAwait(false);
-            if (task.IsCompleted)
-                break;
+        var call = Spec.Begin(isWait: true);
+        using (call)
+            await Paced(task, atMost, MayAdvance, limit => AdvanceIfFree(limit, () => task.IsCompleted)).ConfigureAwait(false);
+        call.ThrowIfOutrun();
 
-            // At the limit, the task may still need some real time to complete.
-            if (allowed > limit + (Pace * MonotonicNanos.ToNanos(_patience) / 10))
-                throw new TimeoutException($"The task did not complete within {atMost} of virtual time.");
-            await Task.WhenAny(task, Task.Delay(1)).ConfigureAwait(false);
+        bool MayAdvance()
+        {
+            ObjectDisposedException.ThrowIf(IsDisposed, typeof(SimulatedNetwork));
+            var isAwaited = ofTest() is { } awaited && Continuations.Of(awaited).Any();
+
+            // The test may also wait for something that follows from the task.
+            var isIdle = Stopwatch.GetElapsedTime(Volatile.Read(ref _calledAt)) > Grace;
+            return IsFree && (isAwaited || isIdle);
         }
-        await task.ConfigureAwait(false);
     }
+
+    /// <summary>Advances up to a limit or until a condition holds, but only while no call of the test wants to.</summary>
+    public Task AdvanceIfFree(long limit, Func<bool> condition) =>
+        IsFree ? Pump(() => Run(limit, () => !IsFree || condition()), ended: () => { }) : Task.CompletedTask;
 
     public override Task AtOnce(Action action)
     {
-        Turns.Alone(action);
+        Alone(action);
         return Advance(TimeSpan.Zero);
     }
 
-    public override void Alone(Action action) => Turns.Alone(action);
+    public override void Alone(Action action)
+    {
+        using var call = Spec.Begin();
+        Interlocked.Increment(ref _calls);
+        try
+        {
+            Turns.Alone(action);
+        }
+        finally
+        {
+            EndCall();
+        }
+    }
 
     /// <summary>Looks for new calls before each event, for a system whose actors run outside of its process.</summary>
     public void Watch(AskTimeouts asks) => ImmutableInterlocked.Update(ref _asksOutside, all => all.Add(asks));
@@ -191,20 +249,82 @@ internal sealed class VirtualTime : NetworkTime
         Turns.Dispose();
     }
 
-    // Runs on the thread pool, because actors must not use the caller's synchronization context.
+    /// <summary>Runs a call of the test that advances the time.</summary>
+    private Task Call(Func<Task> advance)
+    {
+        return RunAsync(Spec.Begin());
+
+        async Task RunAsync(SpecClock.Call call)
+        {
+            Interlocked.Increment(ref _calls);
+            try
+            {
+                using (call)
+                    await advance().ConfigureAwait(false);
+            }
+            finally
+            {
+                EndCall();
+            }
+            call.ThrowIfOutrun();
+        }
+    }
+
+    private void EndCall()
+    {
+        Volatile.Write(ref _calledAt, Stopwatch.GetTimestamp());
+        Interlocked.Decrement(ref _calls);
+    }
+
+    /// <summary>Waits for a task that may also work outside the simulation, so virtual time must not run away from it.</summary>
+    private async Task Paced(Task task, TimeSpan atMost, Func<bool> mayAdvance, Func<long, Task> advanceTo)
+    {
+        var limit = Clock.Now + MonotonicNanos.ToNanos(atMost);
+        var allowed = Clock.Now;
+        var pacedAt = Stopwatch.GetTimestamp();
+        while (!task.IsCompleted)
+        {
+            var now = Stopwatch.GetTimestamp();
+            var realTime = Stopwatch.GetElapsedTime(pacedAt, now);
+            pacedAt = now;
+            if (mayAdvance())
+            {
+                var pace = allowed < limit ? Math.Min(Pace, Limits.MaximumPace) : Pace;
+                allowed = Math.Max(allowed, Clock.Now) + (long)(pace * realTime.TotalNanoseconds);
+                await advanceTo(Math.Min(limit, allowed)).ConfigureAwait(false);
+            }
+            if (task.IsCompleted)
+                break;
+
+            // At the limit, the task may still need some real time to complete.
+            if (allowed > limit + (Pace * MonotonicNanos.ToNanos(Grace)))
+                throw new TimeoutException($"The task did not complete within {atMost} of virtual time.");
+            await Task.WhenAny(task, Task.Delay(PollInterval)).ConfigureAwait(false);
+        }
+        await task.ConfigureAwait(false);
+    }
+
     private async Task Exclusively(Action action)
     {
         if (Interlocked.Exchange(ref _busy, 1) == 1)
             throw new InvalidOperationException("Another call is advancing the time; await it before the next one, and don't call from an actor.");
-        var work = _work = Task.Run(() =>
+        await Pump(action, ended: () => Volatile.Write(ref _busy, 0)).ConfigureAwait(false);
+    }
+
+    // Runs on the thread pool, because actors must not use the caller's synchronization context.
+    private async Task Pump(Action action, Action ended)
+    {
+        var work = _work = Task.Run(async () =>
         {
+            await _pump.WaitAsync().ConfigureAwait(false);
             try
             {
                 Turns.Pump(action);
             }
             finally
             {
-                Volatile.Write(ref _busy, 0);
+                _pump.Release();
+                ended();
             }
         });
         if (await Task.WhenAny(work, Turns.WhenStuck()).ConfigureAwait(false) != work)
@@ -220,19 +340,27 @@ internal sealed class VirtualTime : NetworkTime
     /// messages.
     /// </summary>
     /// <returns>Whether the condition holds.</returns>
-    private bool Run(long limit, Func<bool> condition)
+    private bool Run(long limit, Func<bool> condition, Task? awaited = null)
     {
+        Limits.Search(awaited);
+
         // The test itself may have called Ask.
         foreach (var process in Processes.Values)
             process.Asks?.Adopt();
         while (true)
         {
             Turns.RunAll();
+            Limits.ThrowIfOutrun();
             if (Turns.Ask(condition))
                 return true;
             if (AdoptAsksOutside())
                 continue;
-            if (NextEvent is not { } next || next > limit)
+
+            // What happens at the very end of a limit is still in time.
+            var next = NextEvent ?? long.MaxValue;
+            if (Limits.TryExpire(upTo: Math.Min(limit, next - 1)))
+                continue;
+            if (next > limit)
             {
                 Clock.MoveTo(limit);
                 return false;

@@ -17,7 +17,10 @@ public enum ComparedOutcome
     /// </summary>
     SlowestAnswer,
 
-    /// <summary>Messages of the application that became dead letters, or were sent to a node that had ended, or across a long partition.</summary>
+    /// <summary>
+    /// Messages of the application that became dead letters, or were sent to a node that had ended, or across a long partition.
+    /// The dead letters that it also has without a fault don't count.
+    /// </summary>
     DiscardedMessages,
 
     /// <summary>The most seconds from SIGTERM until a node had ended. Only a deployment has it.</summary>

@@ -1,4 +1,5 @@
 using ActorUdp.TestKit.Outcomes;
+using ActorUdp.TestKit.Search;
 using Akka.Configuration;
 
 namespace ActorUdp.TestKit.Comparisons;
@@ -51,7 +52,8 @@ internal sealed class ComparisonRun
         // 1. The application works without a fault.
         var (victims, countedFrom) = await StartAsync(plan, column).ConfigureAwait(false);
         var faultAt = _network.Elapsed;
-        var discardedBefore = _discards.Count;
+        var everyday = new EverydayLetters(TallySince(countedFrom), _network.Nodes.Count);
+        var ranTwiceBefore = _network.Lives.RanTwice;
 
         // 2. The fault happens, and the application recovers.
         await _trouble.CauseAsync(fault, victims).ConfigureAwait(false);
@@ -62,10 +64,12 @@ internal sealed class ComparisonRun
         await _time.UntilAsync(() => !_load.HasOpen(sentBefore: TimeSpan.MaxValue), _time.Timeout).ConfigureAwait(false);
 
         var requests = Array.FindAll(_load.SentBetween(countedFrom, TimeSpan.MaxValue), request => request.EndedAt is not null);
+        var discarded = everyday.DiscardedIn(TallySince(faultAt));
+        var ranTwice = _network.Lives.RanTwice - ranTwiceBefore;
         return new(fault, column, _network.Seed)
         {
             Victims = victims,
-            Figures = FiguresOf(Array.FindAll(requests, request => request.EndedAt >= faultAt), _discards.Count - discardedBefore, fault),
+            Figures = FiguresOf(Array.FindAll(requests, request => request.EndedAt >= faultAt), discarded, ranTwice, fault),
             Duration = Since(_network.Elapsed),
             Events = [.. _witness.Events.Where(one => one.At >= faultAt).Select(one => (Since(one.At), one.Text))],
             Requests = [.. requests.Select(one => new EndedRequest(one.Name, Since(one.SentAt), WaitOf(one), one.Failure))],
@@ -94,6 +98,7 @@ internal sealed class ComparisonRun
             string[] lines =
             [
                 $"The set-up is broken: the column '{column.Name}' fails without any fault, with seed {_network.Seed}. {e.Message}",
+                .. MissingRoles.Of(_network),
                 $"{_network.Story}",
                 .. _network.Warnings.Select(warning => $"Warning: {warning}"),
             ];
@@ -120,7 +125,13 @@ internal sealed class ComparisonRun
         }
     }
 
-    private Dictionary<ComparedOutcome, double> FiguresOf(Request[] requests, int discarded, ComparedFault fault)
+    private Tally TallySince(TimeSpan from) => new(
+        _network.Elapsed - from,
+        _load.SentBetween(from, TimeSpan.MaxValue).Length,
+        _discards.Hopeless,
+        _discards.DeadLettersSince(from));
+
+    private Dictionary<ComparedOutcome, double> FiguresOf(Request[] requests, int discarded, int ranTwice, ComparedFault fault)
     {
         var waits = new Waits(_load.UsualWait);
         foreach (var request in requests.Where(request => request.Failure is null))
@@ -135,7 +146,7 @@ internal sealed class ComparisonRun
             [ComparedOutcome.LongestOutage] = outages.DefaultIfEmpty().Max(),
             [ComparedOutcome.SlowestAnswer] = waits.Longest.TotalSeconds,
             [ComparedOutcome.DiscardedMessages] = discarded,
-            [ComparedOutcome.RanTwice] = _network.Lives.RanTwice,
+            [ComparedOutcome.RanTwice] = ranTwice,
         };
         if (fault == ComparedFault.Deployment)
             figures[ComparedOutcome.TimeToStop] = _trouble.Shutdowns.Select(shutdown => shutdown.Time.TotalSeconds).DefaultIfEmpty().Max();

@@ -23,7 +23,8 @@ internal static class HtmlPage
         svg { display: block; width: 100%; min-width: 44rem; } svg text { font-size: 11px; fill: var(--faint); }
         .grid { stroke: var(--line); } .event { stroke: var(--faint); stroke-dasharray: 2 3; }
         svg .label { fill: CanvasText; stroke: Canvas; stroke-width: 5px; paint-order: stroke; }
-        .harm { color: var(--bad); } .failed { fill: var(--bad); } .answered { fill: var(--wait); }
+        .harm { color: var(--bad); } .gain { color: var(--good); }
+        .failed { fill: var(--bad); } .answered { fill: var(--wait); }
         </style>
         <h1>Your application under faults</h1>
         """;
@@ -51,8 +52,11 @@ internal static class HtmlPage
     private static void AddSummary(Markup page, ComparisonResult result, string column)
     {
         page.Add($"<p><b>{Words.SummaryOf(result, column)}</b></p><ul>");
-        foreach (var cell in result.Worse.Where(cell => cell.Column == column))
-            page.Add($"""<li class="harm">{Words.HarmOf(result, cell)}</li>""");
+        foreach (var cell in Words.DifferencesOf(result, column))
+        {
+            var style = cell.Verdict == ComparisonVerdict.Worse ? "harm" : "gain";
+            page.Add($"""<li class="{style}">{Words.DifferenceOf(result, cell)}</li>""");
+        }
         page.Add($"</ul>");
     }
 

@@ -20,9 +20,9 @@ internal static class TextTable
         return string.Join('\n', [.. SummaryOf(result), "", .. lines, .. Words.ExplanationOf(result), .. warnings]);
     }
 
-    private static IEnumerable<string> SummaryOf(ComparisonResult result) => result.Columns.Skip(1).SelectMany(column => result.Worse
-        .Where(cell => cell.Column == column)
-        .Select(cell => $"  {Words.HarmOf(result, cell)}")
+    private static IEnumerable<string> SummaryOf(ComparisonResult result) => result.Columns.Skip(1).SelectMany(column => Words
+        .DifferencesOf(result, column)
+        .Select(cell => $"  {Words.DifferenceOf(result, cell)}")
         .Prepend(Words.SummaryOf(result, column)));
 
     // Capitals make both kinds of difference stand out.

@@ -52,8 +52,13 @@ internal static class Words
             + $"of {verdicts.Sum(cells => cells.Count())} rows, and worse in {verdicts[ComparisonVerdict.Worse].Count()}.";
     }
 
-    /// <summary>A row that is worse, with the figures of both sides.</summary>
-    public static string HarmOf(ComparisonResult result, ComparisonCell cell)
+    /// <summary>The rows in which a column differs: first the worse ones, then the better ones.</summary>
+    public static IEnumerable<ComparisonCell> DifferencesOf(ComparisonResult result, string column) => result.Cells
+        .Where(cell => cell.Column == column && cell.Verdict != ComparisonVerdict.NoDifference)
+        .OrderBy(cell => cell.Verdict == ComparisonVerdict.Better);
+
+    /// <summary>A row that differs, with the figures of both sides.</summary>
+    public static string DifferenceOf(ComparisonResult result, ComparisonCell cell)
     {
         var reference = result[cell.Fault, cell.Outcome, result.Columns[0]];
         return $"{Of(cell.Fault)}, {Of(cell.Outcome)}: {FigureOf(cell)} instead of {FigureOf(reference)}, {VerdictOf(cell)}";
@@ -92,6 +97,7 @@ internal static class Words
             .. StopsLater(result) ? [LaterStop] : Array.Empty<string>(),
             "Discarded messages are dead letters, and messages to a node that has ended, or across a long partition. Those in mailboxes "
                 + "don't count, and neither do those that Akka's singleton proxy drops from a full buffer.",
+            "Dead letters that also come without a fault only count where they clearly exceed their usual rate.",
             "Time is virtual, and TCP is simulated. So these aren't measurements of DotNetty, and they say nothing about throughput.",
         ];
     }
