@@ -147,8 +147,9 @@ public sealed partial class SimulatedNetwork
     /// <summary>Adds the network's settings to those of an application.</summary>
     internal Config Complete(Config config, string name, RemotingConfig? remoting)
     {
+        OwnAddresses.Add(name, config);
         config = Overrides is null ? config : Overrides.WithFallback(config);
-        config = Database is null ? config : DatabaseConfig.Apply(config);
+        config = Database is null ? MemoryJournals.Apply(config) : DatabaseConfig.Apply(config);
         config = Time == SimulatedTime.Virtual ? LeaseConfig.Apply(config) : config;
         return remoting?.Apply(config, _time, StartsAkkaAlone(name)) ?? config.WithFallback(ConfigFor(name));
     }
@@ -323,12 +324,13 @@ public sealed partial class SimulatedNetwork
 
     /// <summary>
     /// Shuts a node down in order: it sends its last messages and closes its connections. This takes some virtual time. A
-    /// host acts as at SIGTERM. A paused node continues first.
+    /// host acts as at SIGTERM. A paused node continues first. The time advances while you await the task. Before that, you may
+    /// make other calls, for example to stop another node.
     /// </summary>
     /// <param name="name">The node's name.</param>
     /// <exception cref="InvalidOperationException">It is not running.</exception>
     /// <exception cref="TimeoutException">The node does not end (from the task).</exception>
-    public Task Stop(string name) => End([Running(name)]);
+    public Task Stop(string name) => Leave(Running(name));
 
     /// <summary>
     /// Shuts all nodes down in order, at the same time, and throws if any of them has logged an error. Call it at the end of a
@@ -449,12 +451,12 @@ public sealed partial class SimulatedNetwork
         return system.WhenTerminated.WaitAsync(_patience);
     }
 
-    private async Task End(IEnumerable<SimulatedNode> nodes)
+    private async Task End(IEnumerable<SimulatedNode> nodes, Func<Task, Task>? wait = null)
     {
         SimulatedNode[] all = [.. nodes];
         try
         {
-            await AwaitEnds(all.Select(BeginShutdown)).ConfigureAwait(false);
+            await AwaitEnds(all.Select(BeginShutdown), wait).ConfigureAwait(false);
         }
         catch (TimeoutException) when (all.All(node => node.HasCrashed || node.System.WhenTerminated.IsCompleted))
         {
@@ -504,11 +506,13 @@ public sealed partial class SimulatedNetwork
     }
 
     /// <param name="ends">Its enumeration begins the shutdowns.</param>
-    private async Task AwaitEnds(IEnumerable<Task> ends)
+    /// <param name="wait">Advances the time until they have ended. Null: <c>Until</c>.</param>
+    private async Task AwaitEnds(IEnumerable<Task> ends, Func<Task, Task>? wait = null)
     {
         var ended = Task.CompletedTask;
         _time.Alone(() => ended = Task.WhenAll(ends));
-        await Explain(_time.Until(ended, Time == SimulatedTime.Virtual ? _longestShutdown : _patience), ended).ConfigureAwait(false);
+        var limit = Time == SimulatedTime.Virtual ? _longestShutdown : _patience;
+        await Explain(wait?.Invoke(ended) ?? _time.Until(ended, limit), ended).ConfigureAwait(false);
     }
 
     private SimulatedNode Running(string name)
