@@ -8,11 +8,15 @@ public sealed partial class OneDoorSpec
     // These lines look like such a use, but aren't about Akka's internals.
     private static readonly (string File, string Text)[] _others =
     [
+        ("Continuations.cs", "Fields.Read(continuation"),
         ("Exclusions.cs", "\"Akka.TestKit\""),
         ("MemberShape.cs", "[nameof(Exception."),
         ("NodeStatus.cs", "Path = \"Akka.Remote\""),
         ("PackedMembers.cs", "<{member.Name}>k__BackingField"),
+        ("Probes.cs", "Fields."),
+        ("RealTimer.cs", "Fields."),
         ("RelayActivity.cs", "typeof(Activity).GetField"),
+        ("SpecClock.cs", "Fields.Read(map"),
         ("StartupHook.cs", "UnsafeAccessor"),
         ("TaskInternals.cs", "typeof(CancellationTokenSource).GetField"),
         ("UdpSettingKey.cs", "property.DeclaringType!.GetField"),

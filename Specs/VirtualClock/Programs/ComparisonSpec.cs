@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ActorUdp.TestKit;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
@@ -30,6 +31,8 @@ public sealed class ComparisonSpec
         Assert.Equal(ComparisonVerdict.NoDifference, result[Crash, FailedRequests, "ActorUdp"].Verdict);
         Assert.Equal(ComparisonVerdict.Better, result[Crash, FailedRequests, "Fast failover"].Verdict);
         Assert.Equal(ComparisonVerdict.Better, result[Crash, DiscardedMessages, "Fast failover"].Verdict);
+        Assert.Matches(@"Fast failover is better .*\n  Crash, failed requests: .* instead of .*, better\n", $"{result}");
+        Assert.Matches("<li class=\"gain\">Crash, failed requests: ", result.ToHtml());
         Assert.Contains("Crash of worker1", $"{result}", StringComparison.Ordinal);
         Assert.Contains("TCP is simulated", $"{result}", StringComparison.Ordinal);
     }
@@ -200,6 +203,27 @@ public sealed class ComparisonSpec
         Assert.Equal(2, result[Partition, SlowestAnswer, "ActorUdp"].Median, tolerance: 0.1);
         Assert.Equal(0, result[Partition, LongestOutage, "ActorUdp"].Median);
         Assert.Empty(result.Warnings);
+    }
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData(0)]
+    [InlineData(1000)]
+    public async Task Only_the_dead_letters_that_the_fault_adds_count(int added)
+    {
+        var toAdd = new ConditionalWeakTable<SimulatedNetwork, object?>();
+
+        var result = await CompareTwoStores(TimeSpan.Zero, LoseAndAsk, Crash);
+
+        Assert.InRange(result[Crash, DiscardedMessages, "ActorUdp"].Median, 0.9 * added, added);
+
+        Task LoseAndAsk(ComparisonClient client)
+        {
+            var isAtFault = !client.Network["a"].IsRunning && toAdd.TryAdd(client.Network, null);
+            for (var count = isAtFault ? added + 1 : 1; count > 0; count--)
+                client.Network["b"].System.DeadLetters.Tell("price");
+            return AskStore(client, "b");
+        }
     }
 
     [Fact]

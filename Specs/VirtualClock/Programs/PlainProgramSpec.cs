@@ -37,6 +37,7 @@ public sealed class PlainProgramSpec : NetworkSpec
     [InlineData("text", "semaphore")]
     [InlineData("text", "line-in-thread")]
     [InlineData("service", "")]
+    [InlineData("service", "line")]
     [InlineData("own-signal", "sigterm")]
     public async Task It_runs_until_SIGTERM_and_then_leaves_in_order(string source, string wait)
     {
@@ -49,6 +50,25 @@ public sealed class PlainProgramSpec : NetworkSpec
         Assert.True(node.System.WhenTerminated.IsCompleted);
         Assert.False(node.IsRunning);
         Assert.Empty(Network.Errors);
+    }
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData("key")]
+    [InlineData("async-line")]
+    [InlineData("commands")]
+    [InlineData("line-before-stop")]
+    public Task Its_console_ends_with_its_host(string wait) => It_runs_until_SIGTERM_and_then_leaves_in_order("service", wait);
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task The_timeout_of_a_wait_in_its_entry_point_is_virtual()
+    {
+        var node = Start("text", "limited");
+
+        await Network.Until(() => !node.IsRunning, Limit);
+
+        Assert.Equal(120, Network.Elapsed.TotalSeconds, tolerance: 10);
     }
 
     [Fact]

@@ -13,7 +13,31 @@ if (source == "service")
 {
     var builder = Host.CreateApplicationBuilder();
     builder.Services.AddHostedService<DeskService>();
-    await builder.Build().RunAsync();
+    var host = builder.Build();
+    if (args.ElementAtOrDefault(1) == "line-before-stop")
+    {
+        await host.StartAsync();
+        Console.ReadLine();
+        await host.StopAsync();
+        return 0;
+    }
+    await host.RunAsync();
+    switch (args.ElementAtOrDefault(1))
+    {
+        case "line":
+            Console.ReadLine();
+            break;
+        case "key":
+            Console.ReadKey();
+            break;
+        case "async-line":
+            await Console.In.ReadLineAsync();
+            break;
+        case "commands":
+            while (Console.ReadLine() != "exit")
+                Thread.Yield();
+            break;
+    }
     return 0;
 }
 
@@ -34,6 +58,8 @@ switch (args.ElementAtOrDefault(1))
     case "blocked":
         system.WhenTerminated.Wait();
         break;
+    case "limited":
+        return system.WhenTerminated.Wait(TimeSpan.FromMinutes(2)) ? 0 : 1;
     case "line":
         Console.ReadLine();
         break;
