@@ -244,12 +244,18 @@ public sealed class LimitSpec : Akka.TestKit.Xunit2.TestKit
 
     private sealed record StopAfter(TimeSpan Delay);
 
-    private sealed class SlowActor : ReceiveActor
+    private sealed record Answer(IActorRef To, TimeSpan Delay);
+
+    private sealed class SlowActor : ReceiveActor, IWithTimers
     {
         public SlowActor()
         {
-            Receive<TimeSpan>(delay => Context.System.Scheduler.ScheduleTellOnce(delay, Sender, delay, Self));
-            Receive<StopAfter>(stop => Context.System.Scheduler.ScheduleTellOnce(stop.Delay, Self, PoisonPill.Instance, Self));
+            Receive<TimeSpan>(delay => Timers.StartSingleTimer("answer", new Answer(Sender, delay), delay));
+            Receive<Answer>(answer => answer.To.Tell(answer.Delay));
+            Receive<StopAfter>(stop => Timers.StartSingleTimer("stop", "stop", stop.Delay));
+            Receive<string>(_ => Context.Stop(Self));
         }
+
+        public ITimerScheduler Timers { get; set; } = null!;
     }
 }
