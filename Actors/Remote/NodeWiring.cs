@@ -223,6 +223,7 @@ internal sealed class NodeWiring
         props = Events.OfTcp.Apply(props);
         props = Shards.Prepare(props, _statistics);
         var isAsync = Traces?.Prepare(props, path, deploy, lookupDeploy) != false && async;
+        using var router = Routers.Starting(props);
         var actor = Cluster?.TryCreate(Local.System, props, supervisor, path)
             ?? RemotingTerminatorRef.TryCreate(() => _lifecycle, Local.System, props, supervisor, path)
             ?? EndpointManagerRef.TryCreate(Local.System, props, supervisor, path)

@@ -123,6 +123,8 @@ internal sealed class NodeLifecycle(
         var core = local.Core;
         await FlushAsync(HasPath).ConfigureAwait(false);
         local.IsShutDown = true;
+        foreach (var turn in peers.Turns.All())
+            sender.Recipients.GiveUp(turn, Rejection.ShuttingDown);
         foreach (var peer in peers)
             sender.Shards.GiveUp(peer, Rejection.ShuttingDown);
         foreach (var turn in peers.Turns.All())

@@ -51,8 +51,8 @@ internal sealed class RemotePeer : KnownPeer
 
     public SerializerTurn Turn { get; }
 
-    /// <summary>Whether messages wait for a serializer.</summary>
-    public bool HasUnserialized => !Forwarded.IsEmpty || !Turn.Waiting.IsEmpty;
+    /// <summary>Whether messages wait for a serializer. The queues are read in the order in which messages pass them.</summary>
+    public bool HasUnserialized => !Turn.ForRecipients.IsEmpty || !Forwarded.IsEmpty || !Turn.Waiting.IsEmpty;
 
     /// <summary>The <see cref="OutboundWireRecord.Reader"/> of records that no process may get as they are.</summary>
     public Incarnation NoProcess => field ??= new(this, uid: 0, features: default);

@@ -16,6 +16,9 @@ internal sealed class SerializerTurn
     /// <summary>Counts the messages that wait to be serialized.</summary>
     public UnserializedMessages Waiting { get; } = new();
 
+    /// <summary>Counts those in the queues of single recipients. They may not need the turn.</summary>
+    public UnserializedMessages ForRecipients { get; } = new();
+
     public ReadingLanes Lanes { get; } = new();
 
     /// <summary>Taken while a message is deserialized.</summary>

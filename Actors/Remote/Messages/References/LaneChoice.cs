@@ -46,7 +46,7 @@ internal sealed class LaneChoice(LocalNode local, IShards shards, Func<string, b
         return shards.IsSharding(path) ? new(path, Name: null) : default;
     }
 
-    private static ulong HashOf(ReadOnlySpan<char> text, ulong before = LaneIds.EmptyHash) =>
+    public static ulong HashOf(ReadOnlySpan<char> text, ulong before = LaneIds.EmptyHash) =>
         LaneIds.HashOf(MemoryMarshal.AsBytes(text), before);
 
     // Regions and callers have their home in the first half of the ordinary lanes. The second half is for their large messages.

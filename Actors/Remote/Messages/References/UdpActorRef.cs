@@ -21,6 +21,9 @@ internal class UdpActorRef : RemoteActorRef
     private int _lane = UnknownLane;
     private string? _region;
 
+    // The hash of its path; 0 until a message needs it.
+    private int _hash;
+
     // The last result of Bound. A connection gives each reference a number of its own.
     private UdpActorRef? _bound;
 
@@ -38,6 +41,7 @@ internal class UdpActorRef : RemoteActorRef
         Introducer = Origin.Current?.Link.Introducer;
         IsSupervisor = path is { Depth: 2, Name: SupervisorName, Parent.Name: RemotingInternals.Guardian };
         IsDaemon = path.Depth == 1 && path.ToStringWithoutAddress() == RemotingInternals.Daemon;
+        IsRoutee = Routers.IsRoutee(path, parent);
         _caller = IsTemporary(path) ? path.Name : null;
         Asker = _caller is null || Callers.IsUnique(_caller) ? null : Asker.Unknown;
     }
@@ -77,6 +81,9 @@ internal class UdpActorRef : RemoteActorRef
 
     /// <summary>Whether this is the actor that creates remotely deployed actors.</summary>
     public bool IsDaemon { get; }
+
+    /// <summary>Whether a router has created this reference for its messages.</summary>
+    public bool IsRoutee { get; }
 
     /// <summary>Whether this is the caller of an <c>Ask</c>, which never reads the sender of its answer.</summary>
     public bool IgnoresSender => _caller is not null && Callers.IgnoresSender(_caller);
@@ -149,6 +156,16 @@ internal class UdpActorRef : RemoteActorRef
     /// <summary>The lane for a message. One to a selection stays in order with messages to the selected actor.</summary>
     public int LaneFor(object message) =>
         message is ActorSelectionMessage selection ? _refs.Lanes.LaneOf(PathOf(selection, Path.ToStringWithoutAddress())) : Lane;
+
+    /// <summary>A hash of the path that a message is for. All references and selections with that path have the same.</summary>
+    public int HashFor(object message)
+    {
+        if (message is ActorSelectionMessage selection)
+            return LaneChoice.HashOf(PathOf(selection, Path.ToStringWithoutAddress())).GetHashCode();
+        if (_hash == 0)
+            _hash = LaneChoice.HashOf(Path.ToStringWithoutAddress()).GetHashCode();
+        return _hash;
+    }
 
     /// <summary>The caller, shard or region whose order a message keeps.</summary>
     public Sequence SequenceFor(object message, IActorRef? sender)

@@ -10,10 +10,10 @@ namespace ActorUdp.Remote.Messages;
 /// </summary>
 /// <remarks>
 /// <para>
-/// <b>A message can wait</b> for a serializer, in the queue of its shard (step 2) and of its lane (step 3); in the peer's
-/// overflow queue, for a connection, for room or for its format (step 7); and in the connection's send queue, for the network.
-/// One for a node without ActorUdp can wait in <see cref="AkkaCalls"/> and in Akka instead. Only a test's throttle, and fast
-/// failover's hand-over of a singleton, hold a message before it gets here.
+/// <b>A message can wait</b> for a serializer, in the queue of its recipient or shard (step 2) and of its lane (step 3); in the
+/// peer's overflow queue, for a connection, for room or for its format (step 7); and in the connection's send queue, for the
+/// network. One for a node without ActorUdp can wait in <see cref="AkkaCalls"/> and in Akka instead. Only a test's throttle, and
+/// fast failover's hand-over of a singleton, hold a message before it gets here.
 /// </para>
 /// <para>
 /// <b>Messages to one actor keep their order</b>, because they have one lane, and each queue has an order for each lane. No
@@ -36,6 +36,7 @@ internal sealed class MessageSender
         DeadLetterLog deadLetters)
     {
         _ways = ways;
+        Recipients = new(local, deadLetters, this);
         Shards = new(local, deadLetters, this);
         Serializers = new(local, deadLetters, this);
         _encoder = encoder;
@@ -44,6 +45,8 @@ internal sealed class MessageSender
         _queues = queues;
         _deadLetters = deadLetters;
     }
+
+    public RecipientOrder Recipients { get; }
 
     public ShardOrder Shards { get; }
 
@@ -73,10 +76,20 @@ internal sealed class MessageSender
         if (outgoing.Sequence.Entity is not null)
             Statistics?.OnForwarding(outgoing.Sequence, sender);
 
-        // 2. Keep the order of shards. Another thread continues with what they queue, so that a region needn't serialize.
+        // 2. An actor that serves many needn't serialize. Another thread continues with what it queues for a recipient or shard.
+        if (!Recipients.TryAdd(peer, outgoing))
+            FollowShards(peer, outgoing);
+    }
+
+    /// <summary>Sends a message that has waited in the queue of its recipient.</summary>
+    public void ContinueInOrder(in Outgoing outgoing) => FollowShards(_ways.PeerOf(outgoing.Recipient), outgoing);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void FollowShards(RemotePeer peer, in Outgoing outgoing)
+    {
         ShardPlace place;
         while ((place = Shards.Add(peer, outgoing)) == ShardPlace.PeerRetired)
-            peer = _ways.PeerOf(recipient);
+            peer = _ways.PeerOf(outgoing.Recipient);
         if (place == ShardPlace.None)
             Continue(peer, outgoing);
     }

@@ -1,0 +1,158 @@
+using ActorUdp.Remote;
+using Akka.Remote.Routing;
+using Akka.Routing;
+
+namespace ActorUdp.Specs.Remote;
+
+/// <summary>A router gets a message whose serializer doesn't return until the spec allows it.</summary>
+public sealed class RoutedMessagesSpec : HeapNodesSpec
+{
+    private const int Heap = 64 << 20;
+
+    // All recipients share one lane.
+    private const string Settings = $"{ObservedSerializer.ParallelSettings}\nactor-udp.ordinary-lanes = 1\n";
+
+    private static readonly Numbered _slow = new("slow", 0);
+
+    private readonly FixedUse _heap = new();
+    private readonly RemoteNode _host;
+    private readonly TestProbe _routee;
+    private RemoteNode _client = null!;
+
+    public RoutedMessagesSpec()
+    {
+        _host = Start(Settings);
+        _routee = _host.Probe("routee");
+    }
+
+    private string RouteePath => $"{_host.Address}/system/routee";
+
+    private Props Group => new RoundRobinGroup(RouteePath).Props();
+
+    [Fact]
+    public async Task No_Tell_to_a_pool_or_a_group_waits()
+    {
+        StartClient();
+        var pool = Props.Create<RemoteNode.EchoActor>()
+            .WithRouter(new RemoteRouterConfig(new BroadcastPool(1), [_host.Address]));
+        _host.Echo("echo");
+        var group = new BroadcastGroup($"{_host.Address}/user/echo").Props();
+        var parent = _client.Probe();
+
+        foreach (var props in (Props[])[pool, group])
+        {
+            // Akka starts a child of the guardian later, and any other one at once.
+            foreach (var router in (IActorRef[])[_client.System.ActorOf(props), await parent.ChildActorOfAsync(props)])
+            {
+                await router.Ask("has started", Patience);
+                using var gate = new SerializerGate(_client, _slow);
+
+                await Task.Run(() => router.Tell(_slow, parent)).WaitAsync(Patience);
+
+                gate.Open();
+                await parent.ExpectMsgAsync(_slow, Patience);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task Only_messages_for_its_recipient_wait_and_Terminated()
+    {
+        StartClient();
+        var watched = _client.Echo("watched");
+        var remote = await _host.Resolve(_client, "watched");
+        await _routee.WatchAsync(remote);
+        await _host.Provider.RemoteWatcher.Ask(new Identify(0), Patience);
+        await remote.Ask("follows the watch", Patience);
+        var other = _client.Provider.ResolveActorRef(_host.Echo("other").Path.ToStringWithAddress(_host.Address));
+        using var gate = new SerializerGate(_client, _slow);
+        var router = await BlockAsync(gate);
+
+        _client.Provider.ResolveActorRef(RouteePath).Tell("by reference");
+        router.Tell("by router");
+        _client.System.ActorSelection(RouteePath).Tell("by selection");
+        await watched.GracefulStop(Patience);
+        await Eventually.Holds(() => Waiting() == 5, () => $"{Waiting()} messages wait.");
+        await other.Ask("doesn't wait", Patience);
+
+        Assert.False(_routee.HasMessages);
+        gate.Open();
+        Assert.Equal([_slow, "by reference", "by router", "by selection"], _routee.ReceiveN(4, Patience));
+        await _routee.ExpectTerminatedAsync(remote, Patience);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_full_heap_refuses_new_messages_and_keeps_those_that_wait()
+    {
+        StartClient();
+        var deadLetters = Collect<DeadLetter>(_client);
+        using var gate = new SerializerGate(_client, _slow);
+        var router = await BlockAsync(gate);
+
+        router.Tell("before");
+        _heap.Bytes = Heap;
+        router.Tell("refused");
+        _heap.Bytes = 0;
+        router.Tell("after");
+        gate.Open();
+
+        Assert.Equal([_slow, "before", "after"], _routee.ReceiveN(3, Patience));
+        Assert.Equal("refused", ContentOf(Assert.Single(deadLetters)));
+    }
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_shutdown_waits_for_later_messages_or_reports_them(bool endsInTime)
+    {
+        StartClient(endsInTime ? "akka.remote.flush-wait-on-shutdown = 60 s" : "");
+        var (deadLetters, endings) = (Collect<DeadLetter>(_client), Collect<RemotingShutdownEvent>(_client));
+        using var gate = new SerializerGate(_client, _slow);
+        (await BlockAsync(gate)).Tell("later");
+
+        _ = _client.System.Terminate();
+
+        await Eventually.Holds(
+            () => endsInTime ? !endings.IsEmpty : deadLetters.Any(letter => ContentOf(letter) is "later"),
+            () => "The shutdown hasn't got that far.");
+        gate.Open();
+        if (endsInTime)
+            Assert.Equal([_slow, "later"], _routee.ReceiveN(2, Patience));
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task An_ordinary_sender_serializes_on_its_own_thread()
+    {
+        StartClient();
+        await _client.System.ActorOf(Group).Ask(new GetRoutees(), Patience);
+        await _client.Reaches(_host);
+        List<Thread> threads = [];
+        ObservedSerializer.Observer.Of(_client.System).Serializing = _ => threads.Add(Thread.CurrentThread);
+
+        _client.Provider.ResolveActorRef(RouteePath).Tell(_slow);
+        _client.System.ActorSelection(RouteePath).Tell(_slow);
+
+        Assert.Equal([Thread.CurrentThread, Thread.CurrentThread], threads);
+    }
+
+    private static object ContentOf(DeadLetter letter) => WrappedMessage.Unwrap(letter.Message);
+
+    private void StartClient(string settings = "") =>
+        _client = Start(Settings + settings, new() { Heap = Heap, Collector = _heap });
+
+    private long Waiting() => NodeWiring.Of(_client.System)!.Peers.Unserialized;
+
+    /// <summary>Returns a router whose message is inside the serializer.</summary>
+    private async Task<IActorRef> BlockAsync(SerializerGate gate)
+    {
+        var router = _client.System.ActorOf(Group);
+        router.Tell("has started");
+        await _routee.ExpectMsgAsync("has started", Patience);
+        await Task.Run(() => router.Tell(_slow)).WaitAsync(Patience);
+        await gate.Reached.WaitAsync(Patience);
+        return router;
+    }
+}
