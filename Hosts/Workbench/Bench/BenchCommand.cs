@@ -1,6 +1,7 @@
 using System.CommandLine;
 using ActorUdp.Workbench.Bench.Deploy;
 using ActorUdp.Workbench.Bench.Failover;
+using ActorUdp.Workbench.Bench.Features;
 using ActorUdp.Workbench.Bench.Flood;
 using ActorUdp.Workbench.Bench.Growth;
 using ActorUdp.Workbench.Bench.ManyPeers;
@@ -31,6 +32,7 @@ internal static class BenchCommand
         Connected(),
         Flood(),
         RemoteVerb.Create(),
+        FeatureBench.CreateVerb(),
         Stream(),
         Failover(),
         DeployVerb.Create(),

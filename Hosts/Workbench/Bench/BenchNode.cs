@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using ActorUdp.Cli.Console;
 using ActorUdp.Cli.Node;
 using ActorUdp.Cli.Processes;
+using ActorUdp.Workbench.Bench.Features;
 using ActorUdp.Workbench.Bench.Figures;
 using ActorUdp.Workbench.Bench.Flood;
 using ActorUdp.Workbench.Bench.ManyPeers;
@@ -55,6 +56,7 @@ internal sealed class BenchNode
             .On("pace-requests", command => ((RemoteSender)_sending!).PaceRequestsAsync(command))
             .On("pace-peers", command => ((MeasuredNode)_sending!).PaceAsync(command))
             .On("exchange", command => ((RemoteSender)_sending!).ExchangeAsync(command))
+            .On("feature", command => ((FeatureSender)_sending!).UseAsync(command))
             .On("runtime", command => new JsonObject { ["text"] = WebSettings.Describe() })
             .On("end", command => EndRun())
             .On("memory", command => Value(MemoryUse.Now()))
@@ -96,6 +98,7 @@ internal sealed class BenchNode
             Subject.Raw => new RawReceiver(options),
             Subject.Tcp or Subject.TcpTls => new TcpReceiver(options),
             _ when options.Kind == BenchKind.Cluster => new PeerNodes(options),
+            _ when options.Kind == BenchKind.Features => await FeatureReceiver.StartAsync(options),
             _ => await RemoteReceiver.StartAsync(options, new NodePlace()),
         };
         return new JsonObject { ["address"] = _receiving.Address };
@@ -108,6 +111,7 @@ internal sealed class BenchNode
         Subject.Raw => new RawSender(address, options),
         Subject.Tcp or Subject.TcpTls => new TcpSender(address, options),
         _ when options.Kind == BenchKind.Cluster => await MeasuredNode.ConnectAsync(address, options),
+        _ when options.Kind == BenchKind.Features => await FeatureSender.ConnectAsync(address, options),
         _ => await RemoteSender.ConnectAsync(address, options),
     };
 

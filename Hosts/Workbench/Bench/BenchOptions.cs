@@ -37,6 +37,9 @@ internal enum BenchKind
 
     /// <summary>Messages between one node and many peers.</summary>
     Cluster,
+
+    /// <summary>Akka's features between two members of a cluster.</summary>
+    Features,
 }
 
 /// <summary>

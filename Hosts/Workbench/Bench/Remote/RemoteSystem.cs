@@ -48,7 +48,7 @@ internal class RemoteSystem : IEnd
         }
         var port = (_occupied?.LocalEndPoint as IPEndPoint)?.Port ?? place.Port;
         var frame = _path is null ? Math.Max(DefaultFrame, options.Size + FrameMargin) : DefaultFrame;
-        var isClustered = RemoteReceiver.ExtractorOf(options) is not null;
+        var isClustered = options.Kind == BenchKind.Features || RemoteReceiver.ExtractorOf(options) is not null;
         var provider = isClustered ? "cluster" : "remote";
         if (_path is not null)
             provider = $"{(isClustered ? typeof(UdpClusterActorRefProvider) : typeof(UdpRemoteActorRefProvider)).FullName}, ActorUdp.Remote";
