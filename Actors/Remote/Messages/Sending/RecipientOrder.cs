@@ -4,8 +4,8 @@ using Akka.Dispatch.SysMsg;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Queues what <see cref="SharedActors"/> and <see cref="Routers"/> send, so that they don't wait for a serializer. Each recipient
-/// has a queue while it has such messages. Only its own messages follow that queue, and <c>Terminated</c>. Thread-safe.
+/// Queues what <see cref="SharedActors"/> and <see cref="Routers"/> send, so that they don't wait for a serializer. Each
+/// recipient has a queue while it has such messages. Only its own messages follow that, and <c>Terminated</c>. Thread-safe.
 /// </summary>
 /// <remarks>The queues belong to the node's <see cref="SerializerTurn"/>, because another peer may take over meanwhile.</remarks>
 /// <param name="local">This node.</param>
