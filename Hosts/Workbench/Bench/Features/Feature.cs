@@ -14,7 +14,7 @@ namespace ActorUdp.Workbench.Bench.Features;
 /// <summary>Sends an order several times, and returns how many have arrived.</summary>
 internal delegate Task<int> Batch(Order order, int count);
 
-/// <summary>A feature of Akka that carries orders to a <see cref="FeatureReceiver"/>. To measure another one, add it here.</summary>
+/// <summary>A feature of Akka that carries orders to a <see cref="FeatureReceiver"/>.</summary>
 /// <param name="Name">The name on the command line and in results.</param>
 /// <param name="SmallBatch">How many small orders are sent before the sender waits for them.</param>
 /// <param name="LargeBatch">The same for large ones.</param>
@@ -31,8 +31,13 @@ internal sealed record Feature(string Name, int SmallBatch, int LargeBatch, Func
         new("stream-refs", 2_000, 40, StreamAsync),
         new("reliable-delivery", 2_000, 40, DeliverAsync),
         new("distributed-data", 200, 20, ReplicateAsync),
-        new("cluster-client", 200, 20, AskAsync),
+
+        // The receptionist creates an actor for each request, from an expression.
+        new("cluster-client", 200, 20, AskAsync) { CompiledForEach = 1 },
     ];
+
+    /// <summary>How many methods Akka has .NET compile for each order, also after the warm-up.</summary>
+    public int CompiledForEach { get; private init; }
 
     private static async Task<Batch> PublishAsync(ActorSystem system, ActorPath receiver)
     {
@@ -49,14 +54,16 @@ internal sealed record Feature(string Name, int SmallBatch, int LargeBatch, Func
 
     private static Task<Batch> RouteAsync(ActorSystem system, ActorPath receiver)
     {
-        var router = system.ActorOf(new RoundRobinGroup(FeatureReceiver.Routees.Select(name => $"{receiver / "user" / name}")).Props());
+        var paths = FeatureReceiver.Routees.Select(name => $"{receiver / "user" / name}");
+        var router = system.ActorOf(new RoundRobinGroup(paths).Props());
         return Task.FromResult<Batch>(async (order, count) =>
         {
             for (var i = 0; i < count; i++)
                 router.Tell(order);
 
             // One round of questions reaches each routee.
-            return (await Task.WhenAll(FeatureReceiver.Routees.Select(_ => router.Ask<int>(FeatureReceiver.Count, _timeout)))).Sum();
+            var counts = await Task.WhenAll(paths.Select(_ => router.Ask<int>(FeatureReceiver.Count, _timeout)));
+            return counts.Sum();
         });
     }
 
@@ -102,8 +109,9 @@ internal sealed record Feature(string Name, int SmallBatch, int LargeBatch, Func
         system.Settings.InjectTopLevelFallback(ClusterClientReceptionist.DefaultConfig());
         var settings = ClusterClientSettings.Create(system).WithInitialContacts([receiver / "system" / "receptionist"]);
         var client = system.ActorOf(ClusterClient.Props(settings));
+        const string Service = $"/user/{FeatureReceiver.Service}";
         return Task.FromResult<Batch>((order, count) =>
-            CountAsync<Order>(count, _ => client.Ask(new ClusterClient.Send($"/user/{FeatureReceiver.Service}", order), _timeout)));
+            CountAsync<Order>(count, _ => client.Ask(new ClusterClient.Send(Service, order), _timeout)));
     }
 
     /// <summary>Makes requests at once, and counts the answers of a type.</summary>
@@ -117,7 +125,7 @@ internal sealed record Feature(string Name, int SmallBatch, int LargeBatch, Func
             await Task.Delay(_retry, limit.Token);
     }
 
-    /// <summary>Gets an order with a count. The sender of that gets the number of the last message, once it is confirmed.</summary>
+    /// <summary>Gets an order with a count. Its sender gets the number of the last message, once that is confirmed.</summary>
     private sealed class Producer : UntypedActor
     {
         private IActorRef? _demand;
@@ -138,7 +146,10 @@ internal sealed record Feature(string Name, int SmallBatch, int LargeBatch, Func
             if (_demand is null || _batch.Left == 0)
                 return;
             _batch.Left--;
-            _demand.Tell(_batch.Left > 0 ? _batch.Order : new ProducerController.MessageWithConfirmation<Order>(_batch.Order, _caller));
+            if (_batch.Left > 0)
+                _demand.Tell(_batch.Order);
+            else
+                _demand.Tell(new ProducerController.MessageWithConfirmation<Order>(_batch.Order, _caller));
             _demand = null;
         }
     }

@@ -10,7 +10,7 @@ namespace ActorUdp.Workbench.Bench.Features;
 /// <param name="formats">The formats, which both transports use.</param>
 internal sealed class FeatureBench(BenchOptions options, IReadOnlyList<Feature> features, IReadOnlyList<MessageFormat> formats)
 {
-    private const int MaximumWarmUps = 60;
+    private const int MaximumWarmUps = 100;
 
     // Timers of the cluster still cause a few compilations in each run.
     private const int FewMethods = 20;
@@ -21,8 +21,8 @@ internal sealed class FeatureBench(BenchOptions options, IReadOnlyList<Feature> 
         Kind = BenchKind.Features,
         Main = Subject.AkkaUdp,
         Runs = 10,
-        Time = TimeSpan.FromSeconds(0.2),
-        WarmUp = TimeSpan.FromSeconds(0.5),
+        Time = TimeSpan.FromSeconds(0.15),
+        WarmUp = TimeSpan.FromSeconds(0.3),
         Settings = RemoteBench.Ethernet,
     };
 
@@ -101,8 +101,10 @@ internal sealed class FeatureBench(BenchOptions options, IReadOnlyList<Feature> 
             var used = await pair.EndRunAsync();
             var orders = (long)done["orders"]!;
             return new(
-                orders / (double)done["seconds"]!, used.Sum(process => process.Processor.TotalMicroseconds) / orders,
-                used.Sum(process => process.TransportThread.TotalMicroseconds) / orders, used.Sum(process => process.Compiled));
+                Rate: orders / (double)done["seconds"]!,
+                Microseconds: used.Sum(process => process.Processor.TotalMicroseconds) / orders,
+                ThreadMicroseconds: used.Sum(process => process.TransportThread.TotalMicroseconds) / orders,
+                Compiled: used.Sum(process => process.Compiled) - (feature.CompiledForEach * orders));
         }
     }
 }

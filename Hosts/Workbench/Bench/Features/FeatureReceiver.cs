@@ -1,6 +1,5 @@
 using ActorUdp.Workbench.Bench.Remote;
 using ActorUdp.Workbench.Bench.Subjects;
-using ActorUdp.Workbench.Bench.Subjects.Actors;
 using Akka.Cluster;
 using Akka.Cluster.Tools.Client;
 using Akka.Cluster.Tools.PublishSubscribe;
@@ -38,7 +37,7 @@ internal sealed class FeatureReceiver(BenchOptions options) : RemoteSystem(optio
         var controller = system.ActorOf(ConsumerController.Create<Order>(system, Option<IActorRef>.None), Consumer);
         controller.Tell(new ConsumerController.Start<Order>(system.ActorOf(Props.Create<Confirmer>())));
         DistributedData.Get(system);
-        ClusterClientReceptionist.Get(system).RegisterService(system.ActorOf(Props.Create<EchoActor>(), Service));
+        ClusterClientReceptionist.Get(system).RegisterService(system.ActorOf(Props.Create<Returner>(), Service));
         return end;
     }
 
@@ -63,6 +62,12 @@ internal sealed class FeatureReceiver(BenchOptions options) : RemoteSystem(optio
     {
         protected override void OnReceive(object message) =>
             ((ISourceRef<Order>)message).Source.RunAggregate(0, (count, _) => count + 1, materializer).PipeTo(Sender);
+    }
+
+    // The usual echo checks that each order is the small one.
+    private sealed class Returner : UntypedActor
+    {
+        protected override void OnReceive(object message) => Sender.Tell(message);
     }
 
     private sealed class Confirmer : UntypedActor

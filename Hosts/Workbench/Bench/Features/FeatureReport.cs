@@ -30,11 +30,14 @@ internal sealed record FeatureReport(BenchOptions Options, IReadOnlyList<Feature
 }
 
 /// <summary>A row of the table: the medians of both transports, and the ratio of their rates.</summary>
-internal sealed record FeatureResult(string Feature, string Format, string Size, FeatureRun ActorUdp, FeatureRun Rival, Ratio Ratio)
+internal sealed record FeatureResult(
+    string Feature, string Format, string Size, FeatureRun ActorUdp, FeatureRun Rival, Ratio Ratio)
 {
-    public static FeatureResult Of(string feature, string format, string size, List<FeatureRun> own, List<FeatureRun> rival) => new(
-        feature, format, size, MedianOf(own), MedianOf(rival),
-        Ratio.Of(own.ConvertAll(run => run.Rate), rival.ConvertAll(run => run.Rate)));
+    public static FeatureResult Of(string feature, string format, string size, List<FeatureRun> own, List<FeatureRun> rival)
+    {
+        var ratio = Ratio.Of(own.ConvertAll(run => run.Rate), rival.ConvertAll(run => run.Rate));
+        return new(feature, format, size, MedianOf(own), MedianOf(rival), ratio);
+    }
 
     private static FeatureRun MedianOf(List<FeatureRun> runs) => new(
         Median.Of(runs.Select(run => run.Rate)), Median.Of(runs.Select(run => run.Microseconds)),
@@ -45,7 +48,7 @@ internal sealed record FeatureResult(string Feature, string Format, string Size,
 /// <param name="Rate">Messages per second.</param>
 /// <param name="Microseconds">The processor time of both nodes for each one.</param>
 /// <param name="ThreadMicroseconds">The part of that on the transport's thread of each node.</param>
-/// <param name="Compiled">The methods that .NET has compiled meanwhile. With many, the warm-up was too short.</param>
+/// <param name="Compiled">Methods that .NET has compiled, beside those for each message. Many show a short warm-up.</param>
 internal sealed record FeatureRun(double Rate, double Microseconds, double ThreadMicroseconds, double Compiled)
 {
     public override string ToString() => $"{Rate:#,0}; {Microseconds:#,0.0} µs";
