@@ -210,7 +210,8 @@ internal sealed partial class OutboundConnection
         if (isUnreliable && (long)message.Head.Length + body.Length + borrowed.Length > MaximumUnreliableMessage())
             return SendResult.TooLarge;
         var result = LogOf(lane).Append(
-            message.Head, body, borrowed, message.Epoch, out var crossedHighWatermark, message.Revision, message.IsOverhead);
+            message.Head, body, borrowed, message.Epoch, out var crossedHighWatermark, message.Revision, message.IsOverhead,
+            message.FurtherMessages);
         if (result != SendResult.Accepted)
         {
             wake = result == SendResult.BackPressured && !isUnreliable && _watch.OnFull(lane);

@@ -34,6 +34,11 @@ internal readonly ref struct OutboundMessage
     /// </summary>
     public bool IsOverhead { get; init; }
 
+    /// <summary>
+    /// For a batch: how many messages of the application follow its first one. Reports of losses add them. A batch takes a lock.
+    /// </summary>
+    public int FurtherMessages { get; init; }
+
     /// <summary>The lane's <see cref="ByteLog.Revision"/> before the message was written; 0: it is valid in each one.</summary>
     public long Revision { get; init; }
 }

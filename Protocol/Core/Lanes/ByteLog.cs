@@ -41,8 +41,8 @@ internal sealed class ByteLog
     private readonly int _maximumMessage;
     private readonly QueueMemory _memory;
 
-    // Where the records of overhead end, and their payloads, in order. Guarded by the lock.
-    private readonly Queue<(long End, int Payload)> _overhead = new();
+    // Where the records of overhead and batches end, and what reports subtract for them, in order. Guarded by the lock.
+    private readonly Queue<(long End, int Messages, int Payload)> _overhead = new();
 
     // Free segments with their memory, guarded by the lock. Without them, each new segment would rent memory from the pool.
     private readonly Stack<LogSegment> _spares = new();
@@ -141,19 +141,20 @@ internal sealed class ByteLog
     /// <param name="crossedHighWatermark">Whether it raises the log to its high watermark.</param>
     /// <param name="revision">The revision that the message requires, or 0 for any.</param>
     /// <param name="isOverhead">See <see cref="OutboundMessage.IsOverhead"/>.</param>
+    /// <param name="further">See <see cref="OutboundMessage.FurtherMessages"/>.</param>
     /// <returns>Accepted, BackPressured, TooLarge, Closed or StaleEpoch.</returns>
     public SendResult Append(
         ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlyMemory<byte> borrowed, ulong epoch, out bool crossedHighWatermark,
-        long revision = 0, bool isOverhead = false)
+        long revision = 0, bool isOverhead = false, int further = 0)
     {
         var length = (long)head.Length + body.Length + borrowed.Length;
         crossedHighWatermark = false;
-        var mayAvoidLock = length <= SegmentState.MaximumSharedMessage && !isOverhead;
+        var mayAvoidLock = length <= SegmentState.MaximumSharedMessage && !isOverhead && further == 0;
         if (mayAvoidLock && TryAppend(head, body, epoch, revision, out crossedHighWatermark) is { } appended)
             return appended;
         if (length > int.MaxValue)
             return SendResult.TooLarge;
-        var result = TryReserve((int)length, out var reservation, borrowed, epoch, revision, isOverhead);
+        var result = TryReserve((int)length, out var reservation, borrowed, epoch, revision, isOverhead, further);
         if (result == SendResult.Accepted)
         {
             reservation.Fill(head, body);
@@ -173,12 +174,13 @@ internal sealed class ByteLog
     /// <param name="epoch">The epoch that the message requires, or 0 for any.</param>
     /// <param name="revision">The revision that the message requires, or 0 for any.</param>
     /// <param name="isOverhead">See <see cref="OutboundMessage.IsOverhead"/>.</param>
+    /// <param name="further">See <see cref="OutboundMessage.FurtherMessages"/>.</param>
     /// <returns>Accepted, BackPressured, TooLarge, Closed or StaleEpoch.</returns>
     public SendResult TryReserve(
         int payload, out LogReservation reservation, ReadOnlyMemory<byte> borrowed = default, ulong epoch = 0, long revision = 0,
-        bool isOverhead = false)
+        bool isOverhead = false, int further = 0)
     {
-        var request = new LogRequest(payload, borrowed, epoch) { IsOverhead = isOverhead };
+        var request = new LogRequest(payload, borrowed, epoch) { IsOverhead = isOverhead, FurtherMessages = further };
         lock (_lock)
         {
             var check = IsOutdated(revision) ? SendResult.StaleEpoch : CheckConditions(request);
@@ -265,7 +267,7 @@ internal sealed class ByteLog
             yield break;
         HashSet<long> overhead;
         lock (_lock)
-            overhead = [.. _overhead.Select(record => record.End)];
+            overhead = [.. _overhead.Where(record => record.Messages > 0).Select(record => record.End)];
         while (at < Math.Min(end, FindReadableEnd(end)))
         {
             var message = new byte[RecordHeader.Read(_reader.Slice(at, RecordHeader.MaximumLength).Span, out var header)];
@@ -469,10 +471,11 @@ internal sealed class ByteLog
 
     private void NoteOverhead(scoped in LogRequest request, long start)
     {
-        if (!request.IsOverhead)
+        if (!request.IsOverhead && request.FurtherMessages == 0)
             return;
         TakeOverhead(Volatile.Read(ref _freed));
-        _overhead.Enqueue((start + request.Size, request.Payload));
+        var end = start + request.Size;
+        _overhead.Enqueue(request.IsOverhead ? (end, 1, request.Payload) : (end, -request.FurtherMessages, 0));
     }
 
     /// <summary>Forgets the records of overhead that end up to an offset, and counts them.</summary>
@@ -481,7 +484,7 @@ internal sealed class ByteLog
         long messages = 0, bytes = 0;
         while (_overhead.TryPeek(out var first) && first.End <= end)
         {
-            messages++;
+            messages += first.Messages;
             bytes += _overhead.Dequeue().Payload;
         }
         return (messages, bytes);

@@ -3,7 +3,9 @@ namespace ActorUdp.Protocol;
 /// <summary>The messages that send queues have dropped before they were acknowledged. Sizes are in bytes.</summary>
 /// <param name="Messages">Their number.</param>
 /// <param name="Bytes">Their size.</param>
-/// <param name="OverheadMessages">How many of them are <see cref="OutboundMessage.IsOverhead"/>.</param>
+/// <param name="OverheadMessages">
+/// How many of them are <see cref="OutboundMessage.IsOverhead"/>, minus their <see cref="OutboundMessage.FurtherMessages"/>.
+/// </param>
 /// <param name="OverheadBytes">The size of those.</param>
 internal readonly record struct Dropped(long Messages, long Bytes, long OverheadMessages, long OverheadBytes)
 {

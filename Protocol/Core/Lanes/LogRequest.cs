@@ -15,6 +15,9 @@ internal readonly struct LogRequest(int payload, ReadOnlyMemory<byte> borrowed, 
     /// <inheritdoc cref="OutboundMessage.IsOverhead"/>
     public bool IsOverhead { get; init; }
 
+    /// <inheritdoc cref="OutboundMessage.FurtherMessages"/>
+    public int FurtherMessages { get; init; }
+
     /// <summary>The size of the record header.</summary>
     public int Header { get; } = RecordHeader.LengthFor(payload);
 

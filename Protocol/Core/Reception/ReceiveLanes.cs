@@ -26,6 +26,7 @@ internal sealed class ReceiveLanes
     private int _turn;
     private bool _isTrimmed = true;
     private bool _hasNews;
+    private Func<bool>?[]? _holds;
 
     // Contains each ordinary lane that may have a message, or memory to release.
     private LaneSet _busy;
@@ -111,6 +112,14 @@ internal sealed class ReceiveLanes
                 total += stream.Held;
             return total;
         }
+    }
+
+    /// <summary>See <see cref="InboundConnection.HoldLast"/>.</summary>
+    public void HoldLast(Func<bool> isHeld)
+    {
+        _holds ??= new Func<bool>?[_streams.Length];
+        _holds[_polled!.Lane] = isHeld;
+        _turn = MessagesPerTurn;
     }
 
     /// <summary>Stream data arrived.</summary>
@@ -201,7 +210,8 @@ internal sealed class ReceiveLanes
         var stream = _streams[lane];
 
         // A paused lane may wait for another one, so it must not keep the memory that this one needs.
-        if ((stream.IsAssembling || IsPaused?.Invoke(lane) != true) && stream.TryCut(out var payload, Separate))
+        var waits = !stream.IsAssembling && (IsPaused?.Invoke(lane) == true || _holds?[lane]?.Invoke() == true);
+        if (!waits && stream.TryCut(out var payload, Separate))
         {
             message = new InboundMessage(lane, ChannelKinds.Of(lane), payload) { Head = stream.Head };
             _polled = stream;

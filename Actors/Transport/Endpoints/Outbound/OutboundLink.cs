@@ -38,6 +38,7 @@ internal sealed class OutboundLink : EndpointLink
     private volatile bool _isRemoved;
     private volatile bool _isRequested;
     private volatile bool _isKept;
+    private int _holds;
     private volatile bool _carriesAnswers;
     private long _portClosedAt = long.MinValue;
 
@@ -114,7 +115,7 @@ internal sealed class OutboundLink : EndpointLink
     /// Whether to keep the connection although the peer doesn't answer and no message waits for it, because the application has a
     /// channel to it.
     /// </summary>
-    public bool IsKept => _isKept;
+    public bool IsKept => _isKept || Volatile.Read(ref _holds) > 0;
 
     /// <inheritdoc cref="IPeerUse.CarriesAnswers"/>
     public bool CarriesAnswers => _carriesAnswers;
@@ -124,6 +125,9 @@ internal sealed class OutboundLink : EndpointLink
 
     /// <summary>Whether the link is removed from the table. It then accepts no messages.</summary>
     public bool IsRemoved => _isRemoved;
+
+    /// <summary>Completes when the link is removed, and its events are published.</summary>
+    public Task Removed => _removed.Task;
 
     /// <summary>Whether the link only remembers that Akka's own remoting carries the messages.</summary>
     public bool IsResting => Connection.State == OutboundState.Idle && LastTurn != 0;
@@ -186,6 +190,13 @@ internal sealed class OutboundLink : EndpointLink
             return;
         _isRequested = true;
         DialLimits.End();
+    }
+
+    /// <summary>A user begins (1) or stops (-1) keeping the link for a while. See <see cref="IsKept"/>.</summary>
+    public void CountHold(int change)
+    {
+        Interlocked.Add(ref _holds, change);
+        Wake();
     }
 
     /// <summary>Queues a message.</summary>
