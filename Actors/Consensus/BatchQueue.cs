@@ -17,6 +17,7 @@ internal sealed class BatchQueue
     private readonly Queue<Batch> _full = new();
     private byte[] _buffer = [];
     private int _length;
+    private int _messages;
     private long _bytes;
     private bool _isClosed;
 
@@ -142,6 +143,7 @@ internal sealed class BatchQueue
         var written = BatchFormat.WriteHeader(_buffer.AsSpan(_length), header, size);
         MessageContent.Write(content, _buffer.AsSpan(_length + written, size));
         _length += written + size;
+        _messages++;
         _bytes += written + size;
     }
 
@@ -149,7 +151,7 @@ internal sealed class BatchQueue
     {
         if (_length > 0)
         {
-            _full.Enqueue(new Batch(_buffer, _length));
+            _full.Enqueue(new Batch(_buffer, _length, _messages));
         }
         else
         {
@@ -158,6 +160,7 @@ internal sealed class BatchQueue
         }
         _buffer = [];
         _length = 0;
+        _messages = 0;
     }
 
     private static void Recycle(byte[] buffer)
@@ -169,7 +172,8 @@ internal sealed class BatchQueue
     /// <summary>Messages that are sent together.</summary>
     /// <param name="Buffer">Larger than usual if it has a single large message. It is then not reused.</param>
     /// <param name="Length">The used bytes.</param>
-    public readonly record struct Batch(byte[] Buffer, int Length)
+    /// <param name="Messages">The number of messages.</param>
+    public readonly record struct Batch(byte[] Buffer, int Length, int Messages)
     {
         /// <summary>
         /// A large message in compressed form. The thread that sends it compresses it, because the transport's thread must not be busy

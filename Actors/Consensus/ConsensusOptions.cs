@@ -23,7 +23,10 @@ public sealed record ConsensusOptions
     /// </summary>
     public string SnapshotFolder { get; init; } = "";
 
-    /// <summary>The number of snapshots that this node sends at the same time: 1 to 256.</summary>
+    /// <summary>
+    /// The number of snapshots that this node sends at the same time: 1 to 256. Further ones wait. A peer never waits for the
+    /// snapshots of another: it always gets its equal share, and at least one, also if that exceeds this number for a while.
+    /// </summary>
     public int MaximumSnapshots { get; init; } = 64;
 
     /// <summary>Returns whether a replica may be at an address. It applies to added and learned addresses. Any thread may call it.</summary>
@@ -32,8 +35,8 @@ public sealed record ConsensusOptions
     /// <summary>Whether all addresses are accepted, without code of the application.</summary>
     internal bool AcceptsAll => ReferenceEquals(AcceptsAddress, _acceptsAll);
 
-    /// <summary>The space on the disks. Specs replace it.</summary>
-    internal DiskRoom Room { get; init; } = DiskRoom.OfProcess;
+    /// <summary>Null for the disk of the node. Specs replace it.</summary>
+    internal Disk? Disk { get; init; }
 
     /// <summary>The name under which nodes send snapshots to each other.</summary>
     internal string SnapshotRecipient => Name + ".snapshots";

@@ -1,4 +1,5 @@
 using System.Text;
+using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
 using ActorUdp.Messaging;
 
@@ -8,32 +9,42 @@ namespace ActorUdp.Consensus;
 /// Carries the messages between the replicas of a consensus engine, such as Raft. It uses the <see cref="UdpTransport"/> of an actor
 /// system. Thread-safe.
 /// </summary>
+/// <remarks>
+/// All calls follow one convention. What the network, a peer or a disk causes is a result. A call that waits takes a token, and throws
+/// <see cref="OperationCanceledException"/> if that is cancelled. An invalid argument causes an <see cref="ArgumentException"/>.
+/// </remarks>
 public sealed class ConsensusTransport : IAsyncDisposable
 {
     private static int _created;
 
     private readonly TransportCore _core;
     private readonly ConsensusOptions _options;
-    private readonly IConsensusHandler _handler;
-    private readonly IActorRef _watcher;
+    private readonly ConsensusCounters _counters;
     private readonly SnapshotSends _snapshots;
-    private readonly StreamReceiver _receiver;
+
+    // Null until Start.
+    private IConsensusHandler? _handler;
+    private IActorRef? _watcher;
+    private StreamReceiver? _receiver;
+
     private volatile bool _isDisposed;
     private bool _hasWarned;
 
     /// <summary>Creates the transport, and starts that of the actor system if necessary.</summary>
     /// <param name="system">The actor system.</param>
-    /// <param name="handler">The engine.</param>
+    /// <param name="handler">The engine. It may be called before this constructor returns.</param>
     /// <param name="options">The options; null for the defaults.</param>
     /// <exception cref="BindException">The UDP port can't be bound.</exception>
     /// <exception cref="ArgumentException">An option has a value that is not allowed.</exception>
     public ConsensusTransport(ActorSystem system, IConsensusHandler handler, ConsensusOptions? options = null)
+        : this(system, options ?? new()) => Start(handler);
+
+    /// <summary>For an engine that needs the transport in its constructor. It receives nothing until <see cref="Start"/>.</summary>
+    internal ConsensusTransport(ActorSystem system, ConsensusOptions options)
     {
         ArgumentNullException.ThrowIfNull(system);
-        ArgumentNullException.ThrowIfNull(handler);
-        _options = options ?? new ConsensusOptions();
-        _options.Validate();
-        _handler = handler;
+        options.Validate();
+        _options = options;
         Udp = UdpTransport.Get(system);
         _ = Udp.LocalAddress; // throws if the port can't be bound
         _core = Udp.Core;
@@ -45,11 +56,8 @@ public sealed class ConsensusTransport : IAsyncDisposable
         }
         Replicas = new ReplicaRegistry(_core, _options);
         _snapshots = new SnapshotSends(Udp, Replicas, _options);
-        var store = new SnapshotStore(_options, handler, _core.Services.Environment.Time, _options.Room);
-        _receiver = Udp.ReceiveStreams(store, _options.SnapshotRecipient);
-        store.Cancel = offer => _receiver.Cancel(offer, "a newer snapshot replaces it");
-        _watcher = _core.Services.System.SystemActorOf(PeerWatcher.Props(Replicas, handler, () => _core.Services.Clock.Now), $"actor-udp-replicas-{Interlocked.Increment(ref _created)}");
-        _core.Recipients.Register(_options.Name, new Recipient(OnBatch) { MayPostpone = true });
+        _counters = Udp.Counters.Consensus;
+        _counters.Refusals.Name(Enum.GetNames<MessageResult>().Except([nameof(MessageResult.Accepted)]));
     }
 
     /// <summary>The transport of the actor system.</summary>
@@ -88,11 +96,56 @@ public sealed class ConsensusTransport : IAsyncDisposable
     /// <param name="content">The message.</param>
     /// <returns>Whether the message was accepted, and if not, why.</returns>
     public MessageResult Send<TContent>(in MessageHeader header, in TContent content)
-        where TContent : IMessageContent, allows ref struct
+        where TContent : IMessageContent, allows ref struct => Count(TrySend(header, content));
+
+    /// <summary>
+    /// Like <see cref="Send(in MessageHeader, ReadOnlySpan{byte})"/>, but waits while the queue is full. Await each call before the
+    /// next one if their order matters.
+    /// </summary>
+    /// <param name="header">Where the message comes from and goes to.</param>
+    /// <param name="payload">The message. It must not change until the task completes.</param>
+    /// <param name="cancellationToken">Cancels the wait. The message is then not queued.</param>
+    /// <returns>Any result except <see cref="MessageResult.QueueFull"/>.</returns>
+    public async ValueTask<MessageResult> SendAsync(
+        MessageHeader header, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken = default)
     {
-        if (_isDisposed)
-            return MessageResult.Closed;
-        return Replicas.Find(header.Shard, header.To) is { } peer ? peer.Send(header, content) : MessageResult.UnknownReplica;
+        var result = TrySend(header, new CopiedContent(payload.Span));
+        while (result == MessageResult.QueueFull)
+        {
+            using var watch = Replicas.Watch(new(header.Shard, header.To));
+            var change = watch is null ? Task.CompletedTask : Task.WhenAny(watch.Peer.NextRoom(header.Traffic), watch.Left);
+
+            // There may have been room since the last attempt.
+            result = TrySend(header, new CopiedContent(payload.Span));
+            if (result == MessageResult.QueueFull)
+                await change.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+        return Count(result);
+    }
+
+    /// <summary>Waits until the node of a replica is connected and answers, also at a new address of the replica.</summary>
+    /// <param name="shard">The shard.</param>
+    /// <param name="replica">The replica.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>False if the replica's address isn't known or is removed, or if the transport is closed.</returns>
+    public async Task<bool> WaitUntilReachableAsync(ulong shard, ulong replica, CancellationToken cancellationToken = default)
+    {
+        var services = _core.Services;
+        while (!_isDisposed && !services.IsShuttingDown)
+        {
+            using var watch = Replicas.Watch(new(shard, replica));
+            if (watch is null)
+                break;
+            var answer = watch.Peer.NextAnswer;
+            if (watch.Peer.TryReach())
+                return true;
+
+            // A link ends if its peer stays away, and must then be dialed again.
+            var nextDial = Task.Delay(services.Settings.ReconnectBackoffMaximum, services.Environment.Time, cancellationToken);
+            await Task.WhenAny(answer, watch.Left, nextDial).ConfigureAwait(false);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+        return false;
     }
 
     /// <summary>
@@ -121,7 +174,8 @@ public sealed class ConsensusTransport : IAsyncDisposable
 
     /// <summary>
     /// Sends a snapshot that consists of files, and waits until the receiving engine has processed it. A newer snapshot for the same replica
-    /// replaces it. If a process ends meanwhile, a later call with the unchanged files continues where this one ended.
+    /// replaces it. If a process ends meanwhile, a later call with the unchanged files continues where this one ended. The snapshot
+    /// waits for a slot (<see cref="ConsensusOptions.MaximumSnapshots"/>), and follows its replica to a new address.
     /// </summary>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="files">
@@ -132,10 +186,11 @@ public sealed class ConsensusTransport : IAsyncDisposable
     /// <param name="cancellationToken">Cancels the snapshot at both nodes.</param>
     /// <returns>The only status of this snapshot. Failures don't cause exceptions.</returns>
     /// <exception cref="ArgumentException">There are no files, or too much data.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<SnapshotResult> SendSnapshotAsync(
         Snapshot snapshot, IReadOnlyList<FileInfo> files, IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(snapshot);
+        SnapshotFormat.Check(snapshot);
         ArgumentNullException.ThrowIfNull(files);
         ArgumentOutOfRangeException.ThrowIfZero(files.Count, nameof(files));
         return _snapshots.SendFilesAsync(snapshot, files, progress, cancellationToken);
@@ -148,10 +203,11 @@ public sealed class ConsensusTransport : IAsyncDisposable
     /// <param name="cancellationToken">Cancels the snapshot at both nodes.</param>
     /// <returns>The only status of this snapshot. Failures don't cause exceptions.</returns>
     /// <exception cref="ArgumentException">There is too much data.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<SnapshotResult> SendSnapshotAsync(
         Snapshot snapshot, DirectoryInfo folder, IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(snapshot);
+        SnapshotFormat.Check(snapshot);
         ArgumentNullException.ThrowIfNull(folder);
         return _snapshots.SendFolderAsync(snapshot, folder.FullName, progress, cancellationToken);
     }
@@ -166,12 +222,32 @@ public sealed class ConsensusTransport : IAsyncDisposable
     /// <param name="cancellationToken">Cancels the snapshot at both nodes.</param>
     /// <returns>The only status of this snapshot. Failures don't cause exceptions.</returns>
     /// <exception cref="ArgumentException">There is too much data.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<SnapshotResult> SendSnapshotAsync(
         Snapshot snapshot, IAsyncEnumerable<ReadOnlyMemory<byte>> content, IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(snapshot);
+        SnapshotFormat.Check(snapshot);
         ArgumentNullException.ThrowIfNull(content);
-        return _snapshots.SendBlocksAsync(snapshot, content, progress, cancellationToken);
+        return _snapshots.SendAsync(snapshot, SnapshotContent.Of(snapshot, content), progress, cancellationToken);
+    }
+
+    /// <summary>
+    /// Sends the rest of a stream as a snapshot, and waits until the receiving engine has processed it. That reads it with
+    /// <see cref="ReceivedSnapshot.OpenRead"/>. Once reading has begun, only a seekable stream can follow its replica to a new address.
+    /// </summary>
+    /// <param name="snapshot">The snapshot.</param>
+    /// <param name="content">The content. The caller disposes it after the task has completed.</param>
+    /// <param name="progress">Receives the number of bytes that the receiver has stored. Must not block.</param>
+    /// <param name="cancellationToken">Cancels the snapshot at both nodes.</param>
+    /// <returns>The only status of this snapshot. Failures don't cause exceptions.</returns>
+    /// <exception cref="ArgumentException">There is too much data.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public Task<SnapshotResult> SendSnapshotAsync(
+        Snapshot snapshot, Stream content, IProgress<long>? progress = null, CancellationToken cancellationToken = default)
+    {
+        SnapshotFormat.Check(snapshot);
+        ArgumentNullException.ThrowIfNull(content);
+        return _snapshots.SendAsync(snapshot, SnapshotContent.Of(snapshot, content), progress, cancellationToken);
     }
 
     /// <summary>
@@ -182,20 +258,57 @@ public sealed class ConsensusTransport : IAsyncDisposable
 
     /// <summary>
     /// Ends this transport, but not that of the actor system. Accepted messages are still sent, as far as the send queues of the channels
-    /// have room for them. Snapshots that are being sent are cancelled.
+    /// have room for them. Snapshots that are being sent end with <see cref="SnapshotStatus.Closed"/>.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
-        if (!_isDisposed)
-        {
-            _isDisposed = true;
-            Udp.Unregister(_options.Name);
-            Udp.Unregister(_options.SnapshotRecipient);
+        if (Interlocked.Exchange(ref _isDisposed, true))
+            return;
+        Udp.Unregister(_options.Name);
+        Udp.Unregister(_options.SnapshotRecipient);
+        if (_watcher is not null)
             _core.Services.System.Stop(_watcher);
-            _snapshots.Dispose();
-            Replicas.Clear();
+        _snapshots.Dispose();
+        Replicas.Clear();
+        if (_receiver is not null)
             await _receiver.DisposeAsync().ConfigureAwait(false);
-        }
+    }
+
+    /// <summary>From now on, the engine gets messages, snapshots and failures. Call it once.</summary>
+    internal void Start(IConsensusHandler handler)
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        var services = _core.Services;
+        _handler = handler;
+        var disk = _options.Disk ?? services.Environment.Disk;
+        var store = new SnapshotStore(_options, handler, services.Environment.Time, disk) { Processed = _counters.OnSnapshotReceived };
+        var receiver = Udp.ReceiveStreams(store, _options.SnapshotRecipient);
+        _receiver = receiver;
+        store.Cancel = offer => receiver.Cancel(offer, "a newer snapshot replaces it");
+        var watcher = PeerWatcher.Props(Replicas, handler, () => services.Clock.Now);
+        _watcher = services.System.SystemActorOf(watcher, $"actor-udp-replicas-{Interlocked.Increment(ref _created)}");
+        _core.Recipients.Register(_options.Name, new Recipient(OnBatch) { MayPostpone = true });
+    }
+
+    private MessageResult TrySend<TContent>(in MessageHeader header, in TContent content)
+        where TContent : IMessageContent, allows ref struct
+    {
+        if (_isDisposed)
+            return MessageResult.Closed;
+        if (Replicas.Find(header.Shard, header.To) is not { } peer)
+            return MessageResult.UnknownReplica;
+        var result = peer.Send(header, content);
+
+        // The outbox closes when its last replica moves away.
+        var hasMoved = result != MessageResult.Accepted && Replicas.Find(header.Shard, header.To) != peer;
+        return hasMoved ? TrySend(header, content) : result;
+    }
+
+    private MessageResult Count(MessageResult result)
+    {
+        if (result != MessageResult.Accepted)
+            _counters.Refusals.Count(result.ToString());
+        return result;
     }
 
     /// <summary>Queues the first messages, as long as they are small, go to the same node and have the same class.</summary>
@@ -242,6 +355,10 @@ public sealed class ConsensusTransport : IAsyncDisposable
             ChannelKind.Ordinary => TrafficClass.Replication,
             _ => TrafficClass.Bulk,
         };
-        _handler.OnMessages(new MessageBatch(message.Peer, traffic, count, message.Payload));
+        _handler!.OnMessages(new MessageBatch(message.Peer, traffic, count, message.Payload, message.Decoder));
+
+        // The decoder counts the batch as one message.
+        _counters.OnBatchReceived(count);
+        _core.Services.Counters.Delivered(count - 1);
     }
 }

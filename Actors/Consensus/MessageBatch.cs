@@ -1,3 +1,5 @@
+using ActorUdp.Messaging;
+
 namespace ActorUdp.Consensus;
 
 /// <summary>
@@ -6,9 +8,11 @@ namespace ActorUdp.Consensus;
 public readonly ref struct MessageBatch
 {
     private readonly ReadOnlySpan<byte> _records;
+    private readonly MessageDecoder _decoder;
 
-    internal MessageBatch(PeerAddress peer, TrafficClass traffic, int count, ReadOnlySpan<byte> records)
+    internal MessageBatch(PeerAddress peer, TrafficClass traffic, int count, ReadOnlySpan<byte> records, MessageDecoder decoder)
     {
+        _decoder = decoder;
         Peer = peer;
         Traffic = traffic;
         Count = count;
@@ -23,6 +27,24 @@ public readonly ref struct MessageBatch
 
     /// <summary>The number of messages, at least 1.</summary>
     public int Count { get; }
+
+    /// <summary>
+    /// Slows the sender down: its next batch of this class waits until a task has completed, with any result. Its queue fills
+    /// meanwhile, and no message is lost. Heartbeats are never paused. A later call for the same batch replaces an earlier one.
+    /// </summary>
+    /// <remarks>
+    /// Other messages of that peer on the same lane wait, too. For <see cref="TrafficClass.Bulk"/>, these include its snapshots.
+    /// If the connection ends, what has already arrived is delivered at once.
+    /// </remarks>
+    /// <param name="task">Completes when the engine has room again.</param>
+    public void PauseUntil(Task task)
+    {
+        ArgumentNullException.ThrowIfNull(task);
+
+        // Their lane also shows Akka.Cluster that the peer lives.
+        if (Traffic != TrafficClass.Heartbeat)
+            _decoder.PauseUntil(task);
+    }
 
     /// <summary>Enumerates the messages in the order in which they were sent.</summary>
     public Enumerator GetEnumerator() => new(_records);

@@ -1,4 +1,6 @@
+using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
+using ActorUdp.Messaging;
 using ActorUdp.Protocol;
 
 namespace ActorUdp.Consensus;
@@ -21,6 +23,11 @@ internal sealed class PeerOutbox
     private readonly BatchQueue[] _queues = [new(), new(), new()];
     private readonly BatchQueue.Batch[] _held = new BatchQueue.Batch[_kinds.Length];
     private readonly long[] _limits;
+    private readonly LinkHold _hold = new();
+
+    // By traffic class: a message may get another result than QueueFull.
+    private readonly ChangeSignal[] _room = [new(), new(), new()];
+    private readonly ChangeSignal _answered = new();
 
     // Held while the connection changes, and while batches move to its channels.
     private readonly Lock _lock = new();
@@ -57,6 +64,15 @@ internal sealed class PeerOutbox
     /// <summary>Bytes that are accepted and not yet acknowledged.</summary>
     public long Queued =>
         _queues[0].Bytes + _queues[1].Bytes + _queues[2].Bytes + (_link is { IsRemoved: false } ? Volatile.Read(ref _unacknowledged) : 0);
+
+    /// <summary>Completes when a turn finds the peer connected.</summary>
+    public Task NextAnswer => _answered.Next;
+
+    /// <summary>Completes when a message of a class may get another result than <see cref="MessageResult.QueueFull"/>.</summary>
+    public Task NextRoom(TrafficClass traffic) => Task.WhenAny(_room[(int)traffic].Next, _link?.Removed ?? Task.CompletedTask);
+
+    /// <summary>Whether the peer is connected and answers. If there is no link to it, it is dialed.</summary>
+    public bool TryReach() => Dial() is { } link && IsAnswering(link);
 
     public MessageResult Send<TContent>(in MessageHeader header, in TContent content)
         where TContent : IMessageContent, allows ref struct
@@ -118,7 +134,10 @@ internal sealed class PeerOutbox
         lock (_lock)
         {
             _introducer = null;
-            _link?.Request(keeps: true);
+            if (_link is not { } link)
+                return;
+            link.Request(keeps: false);
+            _hold.MoveTo(link);
         }
     }
 
@@ -133,9 +152,10 @@ internal sealed class PeerOutbox
             if (_link is not { IsRemoved: false, Connection.Refusal: null })
                 DropAll();
         }
+        RaiseRoom();
     }
 
-    /// <summary>No replica is at this address any more. Messages that wait are still sent.</summary>
+    /// <summary>No replica is at this address any more. Messages that wait are still sent, and then the peer is forgotten.</summary>
     public void Close()
     {
         foreach (var queue in _queues)
@@ -152,8 +172,15 @@ internal sealed class PeerOutbox
             }
             DropAll();
             _link = null;
+            _hold.Dispose();
         }
+        RaiseRoom();
     }
+
+    private static bool IsAnswering(OutboundLink link) =>
+        link.Connection is { State: OutboundState.Established, Refusal: null } && link.Waits.Unavailable is null;
+
+    private void RaiseRoom() => Array.ForEach(_room, room => room.Raise());
 
     private int MaximumBatch(OutboundLink link, int traffic) =>
         link.Connection.MaximumMessage(_channels[traffic].Number) - Messaging.Envelope.MaximumLength;
@@ -165,7 +192,7 @@ internal sealed class PeerOutbox
         var written = BatchFormat.WriteHeader(buffer, header, size);
         MessageContent.Write(content, buffer.AsSpan(written, size));
         var length = written + size;
-        return new BatchQueue.Batch(buffer, length) { Compressed = channel.Compress(buffer.AsSpan(0, length)) };
+        return new BatchQueue.Batch(buffer, length, Messages: 1) { Compressed = channel.Compress(buffer.AsSpan(0, length)) };
     }
 
     /// <summary>Dials the peer, at most once per maximum back-off.</summary>
@@ -181,8 +208,10 @@ internal sealed class PeerOutbox
                 return null;
             _dialedAt = now;
             _unacknowledged = 0;
-            _channels = [.. _kinds.Select(kind => new PeerChannel(_core.Services, _core.Outbound, Peer, kind, _recipient, replyTo: null, _introducer))];
-            var link = _core.Outbound.Dial(Peer, _introducer);
+            _channels = [.. _kinds.Select(OpenChannel)];
+            var link = _core.Outbound.Dial(Peer, _introducer, keeps: false);
+            if (_introducer is null)
+                _hold.MoveTo(link);
             link.Transmitting += OnTurn;
 
             // A peer without an advertised address can't be reached after its connection has ended.
@@ -191,13 +220,26 @@ internal sealed class PeerOutbox
         }
     }
 
+    private PeerChannel OpenChannel(ChannelKind kind) =>
+        new(_core.Services, _core.Outbound, Peer, kind, _recipient, replyTo: null, _introducer) { Hold = _hold };
+
     /// <summary>The transport's thread is about to send to the peer.</summary>
     private void OnTurn()
     {
         lock (_lock)
         {
-            if (_link is { } link && !MoveBatches(link, MaximumMoved))
+            if (_link is not { } link)
+                return;
+            if (!MoveBatches(link, MaximumMoved))
                 link.Wake();
+            if (IsAnswering(link))
+                _answered.Raise();
+            var queued = Queued;
+            for (var traffic = 0; traffic < _kinds.Length; traffic++)
+            {
+                if (queued < _limits[traffic] || link.Connection.Refusal is not null)
+                    _room[traffic].Raise();
+            }
         }
     }
 
@@ -208,7 +250,7 @@ internal sealed class PeerOutbox
     /// <returns>False if there may be more to move at once.</returns>
     private bool MoveBatches(OutboundLink link, long maximum)
     {
-        long unacknowledged = 0;
+        long unacknowledged = 0, refused = 0;
         for (var traffic = 0; traffic < _kinds.Length; traffic++)
         {
             var channel = _channels[traffic];
@@ -216,10 +258,15 @@ internal sealed class PeerOutbox
             while (maximum > 0 && (batch.Length > 0 || _queues[traffic].TryTake(out batch)))
             {
                 ReadOnlyMemory<byte> messages = batch.Buffer.AsMemory(0, batch.Length);
-                if ((batch.IsOwned ? channel.TrySendCompressed(messages, batch.Compressed) : channel.TrySend(messages.Span)) == SendResult.BackPressured)
+                var result = batch.IsOwned
+                    ? channel.TrySendCompressed(messages, batch.Compressed)
+                    : channel.TrySendPacked(messages.Span, batch.Messages);
+                if (result == SendResult.BackPressured)
                     break;
-
-                // If the peer is unreachable, a single report names all of its replicas.
+                if (result == SendResult.Accepted)
+                    _core.Services.Counters.Consensus.OnBatchSent(batch.Messages);
+                else
+                    refused += batch.Messages;
                 maximum -= batch.Length;
 
                 // Before the release, so that producers never see room that isn't there.
@@ -230,19 +277,34 @@ internal sealed class PeerOutbox
             unacknowledged += link.Connection.QueuedBytes(channel.Number);
         }
         Volatile.Write(ref _unacknowledged, unacknowledged);
+        ReportLost(refused);
         return maximum > 0;
     }
 
     private void DropAll()
     {
+        long lost = 0;
         for (var traffic = 0; traffic < _kinds.Length; traffic++)
         {
             ref var batch = ref _held[traffic];
             while (batch.Length > 0 || _queues[traffic].TryTake(out batch))
             {
+                lost += batch.Messages;
                 _queues[traffic].Release(batch);
                 batch = default;
             }
         }
+        ReportLost(lost);
+    }
+
+    /// <summary>Reports accepted messages that no channel has got. The connection reports the others.</summary>
+    private void ReportLost(long messages)
+    {
+        if (messages == 0)
+            return;
+        var services = _core.Services;
+        var cause = _link?.Waits.Unavailable?.Message ?? $"the connection to {Peer} hasn't taken all waiting messages";
+        services.Counters.Count(services.IsShuttingDown ? UnsentReason.ShuttingDown : UnsentReason.NoAnswer, messages);
+        services.Losses.Report(LogLevel.WarningLevel, cause, messages);
     }
 }

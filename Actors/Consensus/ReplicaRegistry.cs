@@ -38,6 +38,7 @@ public sealed class ReplicaRegistry
 
     // Guarded by that lock.
     private readonly Dictionary<PeerAddress, HashSet<Entry>> _entriesAt = [];
+    private readonly Dictionary<ReplicaId, List<ReplicaWatch>> _watches = [];
 
     internal ReplicaRegistry(TransportCore core, ConsensusOptions options)
     {
@@ -47,7 +48,7 @@ public sealed class ReplicaRegistry
 
     internal ICollection<PeerOutbox> Peers => _peers.Values;
 
-    /// <summary>Adds a replica, or changes its address.</summary>
+    /// <summary>Adds a replica, or changes its address. A snapshot that is on its way follows it.</summary>
     /// <param name="shard">The shard.</param>
     /// <param name="replica">The replica, not 0.</param>
     /// <param name="address">The address of its node.</param>
@@ -131,6 +132,20 @@ public sealed class ReplicaRegistry
         return entry.Peer;
     }
 
+    /// <returns>Null if the address of the replica isn't known.</returns>
+    internal ReplicaWatch? Watch(ReplicaId replica)
+    {
+        lock (_changing)
+        {
+            if (Search(replica.Shard, replica.Replica) is not { } entry)
+                return null;
+            if (!_watches.TryGetValue(replica, out var watches))
+                _watches[replica] = watches = [];
+            watches.Add(new(replica, entry.Peer, EndWatch));
+            return watches[^1];
+        }
+    }
+
     /// <summary>
     /// A peer has sent a message of a replica. If the application decides about its address, the message may be postponed.
     /// </summary>
@@ -148,14 +163,27 @@ public sealed class ReplicaRegistry
         if (_peers.Values.Any(peer => peer.HeardAt < since))
         {
             foreach (var shard in _shards.Keys)
-                Remove(shard, entry => entry.LearnedFrom is not null && entry.Peer.HeardAt < since);
+                Remove(shard, IsForgotten);
         }
+
+        bool IsForgotten(Entry entry) => entry.LearnedFrom is not null && entry.Peer.HeardAt < since && !_watches.ContainsKey(entry.Id);
     }
 
     internal void Clear()
     {
         foreach (var shard in _shards.Keys)
             RemoveShard(shard);
+    }
+
+    private void EndWatch(ReplicaWatch watch)
+    {
+        lock (_changing)
+        {
+            var watches = _watches[watch.Replica];
+            watches.Remove(watch);
+            if (watches.Count == 0)
+                _watches.Remove(watch.Replica);
+        }
     }
 
     private Entry? Search(ulong shard, ulong replica)
@@ -229,6 +257,9 @@ public sealed class ReplicaRegistry
     private void Release(Entry entry)
     {
         entry.IsRemoved = true;
+        var hasLeft = Search(entry.Shard, entry.Replica)?.Peer != entry.Peer;
+        if (hasLeft && _watches.TryGetValue(entry.Id, out var watches))
+            watches.ForEach(watch => watch.OnLeft());
         if (entry.LearnedFrom is { } host)
             _learned.Remove(host);
         var entries = _entriesAt[entry.Peer.Peer];
@@ -248,6 +279,8 @@ public sealed class ReplicaRegistry
     private sealed record Entry(ulong Shard, ulong Replica, PeerOutbox Peer, ulong? LearnedFrom)
     {
         private volatile bool _isRemoved;
+
+        public ReplicaId Id => new(Shard, Replica);
 
         /// <summary>Whether the registry has another entry for this replica, or none.</summary>
         public bool IsRemoved

@@ -277,7 +277,11 @@ public sealed partial class SimulatedNetwork
         node.ReplaceableAt = Elapsed + TimeSpan.FromTicks(SendSession.ReplacementTime / TimeSpan.NanosecondsPerTick);
         if (node.Host is { } host)
         {
-            _time.Alone(host.Kill);
+            _time.Alone(() =>
+            {
+                CrashDisk(node);
+                host.Kill();
+            });
             return;
         }
 
@@ -287,6 +291,7 @@ public sealed partial class SimulatedNetwork
         _time.Alone(() =>
         {
             node.HasCrashed = true;
+            CrashDisk(node);
             node.Process?.Release();
             node.Network.Sever();
             Abort(node.System);
@@ -369,6 +374,7 @@ public sealed partial class SimulatedNetwork
         {
             _disposed = true;
             _time.Dispose();
+            ReleaseDisks();
             while (_systems.TryDequeue(out var system))
                 Remote.Internals.TestKitInternals.ReleaseCaches(system);
         }
@@ -388,13 +394,14 @@ public sealed partial class SimulatedNetwork
         lock (_lock)
         {
             var incarnation = _incarnations[name] = _incarnations.GetValueOrDefault(name) + 1;
-            UdpTransport.UseEnvironment(system, new TransportEnvironment
+            var environment = new TransportEnvironment
             {
                 Time = _time.Provider,
                 Network = network,
                 Platform = Platform,
                 Random = new SeededIds(Seed, $"{name}#{incarnation}"),
-            });
+            };
+            UdpTransport.UseEnvironment(system, WithStreams(environment, system, name));
         }
         return network;
     }
@@ -403,6 +410,7 @@ public sealed partial class SimulatedNetwork
     {
         ThrowIfNotOurTime(node.System);
         NoSockets.Install(node.System);
+        AttachStreams(node);
         lock (_lock)
             _nodes[node.Name] = node;
         EventTap.Watch<Error>(node.System, error =>

@@ -18,6 +18,7 @@ public sealed class PeerChannel
     private readonly Introducer? _introducer;
     private readonly EnvelopePart _heading;
     private readonly int _channel;
+    private readonly bool _isOfStreams;
     private readonly PayloadCompressor _compressor = new();
     private volatile OutboundLink? _link;
 
@@ -42,6 +43,9 @@ public sealed class PeerChannel
         // All messages to a recipient use the same lane, which keeps their order.
         Envelope.Split(heading, out var name, out _);
         _channel = ChannelKinds.LaneFor(kind, LaneIds.HashOf(name), services.Protocol.OrdinaryLanes);
+
+        // A stream repeats what is lost, and reports its own result.
+        _isOfStreams = recipient == Envelope.StreamReplies || replyTo == Envelope.StreamReplies;
         Kind = kind;
         Recipient = recipient;
     }
@@ -57,6 +61,12 @@ public sealed class PeerChannel
 
     /// <summary>Whether messages carry the trace context of the application. Streams and consensus engines have none.</summary>
     internal bool IsTraced { get; init; }
+
+    /// <summary>Says for how long the peer is wanted. Null: for ever, because the application may use the channel again.</summary>
+    internal LinkHold? Hold { get; init; }
+
+    /// <summary>Why the peer is unavailable; null if it is connected, or nothing is known yet.</summary>
+    internal PeerUnavailableException? Unavailable => _link?.Waits.Unavailable;
 
     /// <summary>The number of the channel in its connection.</summary>
     internal int Number => _channel;
@@ -134,7 +144,11 @@ public sealed class PeerChannel
     internal CompressedPayload Compress(ReadOnlySpan<byte> payload) => Compresses(Dial(), payload) ? _compressor.Compress(_services.Compression, payload) : default;
 
     /// <summary>Like <see cref="TrySendOwned"/>, but the caller has already tried to compress the payload.</summary>
-    internal SendResult TrySendCompressed(ReadOnlyMemory<byte> payload, in CompressedPayload compressed) => Append(Dial(), payload.Span, payload, compressed);
+    internal SendResult TrySendCompressed(ReadOnlyMemory<byte> payload, in CompressedPayload compressed) =>
+        Append(Dial(), payload.Span, payload, compressed, further: 0);
+
+    /// <summary>Like <see cref="TrySend"/>, for a payload that counts as several messages if it is lost.</summary>
+    internal SendResult TrySendPacked(ReadOnlySpan<byte> payload, int messages) => Append(payload, owned: default, messages - 1);
 
     private bool Compresses(OutboundLink link, ReadOnlySpan<byte> payload) =>
         payload.Length >= PayloadCompressor.MinimumLength
@@ -144,13 +158,14 @@ public sealed class PeerChannel
 
     /// <param name="payload">The payload.</param>
     /// <param name="owned">The same payload if it never changes; otherwise empty.</param>
-    private SendResult Append(ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> owned)
+    /// <param name="further">See <see cref="OutboundMessage.FurtherMessages"/>.</param>
+    private SendResult Append(ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> owned, int further = 0)
     {
         var link = Dial();
         if (_compressor.IsPaused)
         {
             // Incompressible data should cost as little as without compression. A payload that is refused comes again.
-            var result = Append(link, payload, owned, default);
+            var result = Append(link, payload, owned, default, further);
             if (result == SendResult.Accepted)
                 _compressor.OnSkipped(payload.Length);
             return result;
@@ -158,30 +173,35 @@ public sealed class PeerChannel
 
         // A full queue refuses the payload, and the caller tries again later. Compressing it each time would be a waste.
         if (!Compresses(link, payload) || link.Connection.IsFull(_channel))
-            return Append(link, payload, owned, default);
+            return Append(link, payload, owned, default, further);
         using var compressed = _compressor.Compress(_services.Compression, payload);
-        return Append(link, payload, owned, compressed);
+        return Append(link, payload, owned, compressed, further);
     }
 
     private SendResult Append(
-        OutboundLink link, ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> owned, in CompressedPayload compressed, bool mayReopen = true)
+        OutboundLink link, ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> owned, in CompressedPayload compressed, int further,
+        bool mayReopen = true)
     {
         SendResult result;
         do
         {
-            result = TryAppend(link, payload, owned, compressed);
+            result = TryAppend(link, payload, owned, compressed, further);
         }
         while (result == SendResult.StaleEpoch);
 
         var isRefusedAnswer = result == SendResult.NotConnected && _introducer is not null && mayReopen;
-        return isRefusedAnswer && link.TryReopenForAnswer() ? Append(link, payload, owned, compressed, mayReopen: false) : result;
+        if (isRefusedAnswer && link.TryReopenForAnswer())
+            return Append(link, payload, owned, compressed, further, mayReopen: false);
+        return result;
     }
 
     /// <returns><see cref="SendResult.StaleEpoch"/> if the connection with the used number ended in the meantime.</returns>
     [SkipLocalsInit]
-    private SendResult TryAppend(OutboundLink link, ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> owned, in CompressedPayload compressed)
+    private SendResult TryAppend(
+        OutboundLink link, ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> owned, in CompressedPayload compressed, int further)
     {
-        var message = new MessageWriter(link, _channel, stackalloc byte[TraceContext.Length + CompressedFormat.MaximumHeader + Envelope.MaximumLength]);
+        Span<byte> head = stackalloc byte[TraceContext.Length + CompressedFormat.MaximumHeader + Envelope.MaximumLength];
+        var message = new MessageWriter(link, _channel, head) { IsOverhead = _isOfStreams, FurtherMessages = further };
         if (IsTraced
             && TraceContext.Current is { } activity
             && message.IsConnected
@@ -221,5 +241,13 @@ public sealed class PeerChannel
     }
 
     /// <summary>Returns the link to the peer. After a disconnect, the peer is dialed again.</summary>
-    private OutboundLink Dial() => _link is { IsRemoved: false } link ? link : _link = _links.Dial(Peer, _introducer);
+    private OutboundLink Dial() => _link is { IsRemoved: false } link ? link : _link = DialAgain();
+
+    private OutboundLink DialAgain()
+    {
+        var link = _links.Dial(Peer, _introducer, keeps: Hold is null);
+        if (_introducer is null)
+            Hold?.MoveTo(link);
+        return link;
+    }
 }

@@ -59,9 +59,7 @@ public sealed class UdpTransport : IExtension
                 Settings.Compression);
         }
         _recipientWatcher = system.SystemActorOf(RecipientWatcher.Props(_core.Recipients), "actor-udp-recipients");
-        _streams = new StreamSender(
-            _core.Services, _core.Recipients, _core.Services.Environment.Random,
-            (peer, recipient, replyTo) => new PeerChannel(_core.Services, _core.Outbound, peer, ChannelKind.Bulk, recipient, replyTo));
+        _streams = new StreamSender(_core.Services, _core.Recipients, _core.Outbound);
         RefuseStreams();
         remoting?.Attach(_core);
         try
@@ -117,6 +115,8 @@ public sealed class UdpTransport : IExtension
 
     /// <summary>The internals, for the TestKit and for specs.</summary>
     internal TransportCore Core => _core;
+
+    internal StreamSender Streams => _streams;
 
     /// <summary>Returns the transport of an actor system. The first call starts it.</summary>
     /// <param name="system">The actor system.</param>
@@ -224,8 +224,7 @@ public sealed class UdpTransport : IExtension
     /// <param name="cancellationToken">Cancels the stream at both ends.</param>
     /// <returns>How it ended.</returns>
     /// <exception cref="ArgumentException">The name or an option is invalid.</exception>
-    /// <exception cref="IOException">The file can't be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">The file can't be read.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<StreamResult> SendStreamAsync(
         PeerAddress peer, string name, FileInfo file, StreamOptions? options = null, CancellationToken cancellationToken = default) =>
         _streams.SendAsync(peer, name, () => new FileContent(file.FullName), options, cancellationToken);
@@ -241,6 +240,7 @@ public sealed class UdpTransport : IExtension
     /// <param name="cancellationToken">Cancels the stream at both ends.</param>
     /// <returns>How it ended.</returns>
     /// <exception cref="ArgumentException">The name or an option is invalid.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<StreamResult> SendStreamAsync(
         PeerAddress peer, string name, Stream content, StreamOptions? options = null, CancellationToken cancellationToken = default) =>
         _streams.SendAsync(peer, name, () => new ReaderContent(content), options, cancellationToken);
@@ -253,6 +253,7 @@ public sealed class UdpTransport : IExtension
     /// <param name="cancellationToken">Cancels the stream at both ends.</param>
     /// <returns>How it ended.</returns>
     /// <exception cref="ArgumentException">The name or an option is invalid.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<StreamResult> SendStreamAsync(
         PeerAddress peer,
         string name,
@@ -271,6 +272,7 @@ public sealed class UdpTransport : IExtension
     public StreamReceiver ReceiveStreams(StreamStore store, string name = StreamReceiver.DefaultName)
     {
         ArgumentNullException.ThrowIfNull(store);
+        store = store.On(_core.Services.Environment.Disk, _core.Services.Environment.Time);
         lock (_streamReceivers)
         {
             var replaced = _streamReceivers.TryGetValue(name, out var earlier) ? earlier.DisposeAsync().AsTask() : Task.CompletedTask;
@@ -304,15 +306,18 @@ public sealed class UdpTransport : IExtension
     /// <summary>Waits until a peer has acknowledged all accepted messages.</summary>
     /// <param name="address">The peer.</param>
     /// <param name="timeout">The longest wait.</param>
+    /// <param name="cancellationToken">Cancels the wait. The messages are still sent.</param>
     /// <returns>False after the timeout, or if messages were given up.</returns>
-    public async Task<bool> FlushAsync(PeerAddress address, TimeSpan timeout)
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public async Task<bool> FlushAsync(PeerAddress address, TimeSpan timeout, CancellationToken cancellationToken = default)
     {
         if (_core.Outbound.Find(address) is not { } link)
             return true;
         try
         {
             var limit = Durations.ForTimer(timeout);
-            return await link.Waits.WhenDrained().WaitAsync(limit, _core.Services.Environment.Time).ConfigureAwait(false);
+            var time = _core.Services.Environment.Time;
+            return await link.Waits.WhenDrained().WaitAsync(limit, time, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
@@ -322,8 +327,10 @@ public sealed class UdpTransport : IExtension
 
     /// <summary>Sends all accepted messages, closes the connection and removes the peer. A later send connects again.</summary>
     /// <param name="address">The peer.</param>
+    /// <param name="cancellationToken">Cancels the wait. The connection still closes.</param>
     /// <returns>A task that completes when the peer is removed, after <c>shutdown-flush-timeout</c> at the latest.</returns>
-    public Task DisconnectAsync(PeerAddress address) => _core.Outbound.Find(address)?.Close(CloseReason.Requested) ?? Task.CompletedTask;
+    public Task DisconnectAsync(PeerAddress address, CancellationToken cancellationToken = default) =>
+        _core.Outbound.Find(address)?.Close(CloseReason.Requested).WaitAsync(cancellationToken) ?? Task.CompletedTask;
 
     /// <summary>The peers that this node sends to.</summary>
     public IReadOnlyList<PeerStatus> Peers() =>

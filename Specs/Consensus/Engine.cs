@@ -38,6 +38,9 @@ internal sealed class Engine : IConsensusHandler, IAsyncDisposable
     /// <summary>Ends when received snapshots are processed.</summary>
     public Task Processing { get; set; } = Task.CompletedTask;
 
+    /// <summary>After each batch, the next one of its class waits for this task.</summary>
+    public Task Room { get; set; } = Task.CompletedTask;
+
     /// <summary>The number of batches that the messages came in.</summary>
     public int Batches { get; private set; }
 
@@ -57,6 +60,7 @@ internal sealed class Engine : IConsensusHandler, IAsyncDisposable
         }
         Assert.Equal(batch.Count, count);
         Batches++;
+        batch.PauseUntil(Room);
     }
 
     public void OnUnreachable(UnreachablePeer peer) => _unreachable.Enqueue(peer);

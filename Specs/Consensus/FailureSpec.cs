@@ -4,7 +4,7 @@ namespace ActorUdp.Specs.Consensus;
 /// <summary>Reports about peers that can't be reached, in virtual time.</summary>
 public sealed class FailureSpec : IAsyncDisposable
 {
-    // Threads of streams run in real time. Meanwhile, much virtual time can pass.
+    // While a spec awaits a task of its own, much virtual time can pass.
     private const string PatientStreams = "give-up-timeout = 1 h, idle-timeout = 2 h";
 
     private readonly SimulatedEngines _engines = new();

@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using ActorUdp.Streams;
 
 namespace ActorUdp.Specs.Consensus;
 
@@ -138,7 +139,7 @@ public sealed class ReadersSpec : IDisposable
         Source($"parts/.film.{offer.ContentId:N}.part", "644");
         Source($"parts/.1-2.{offer.ContentId:N}.part/first", "644");
         StreamStore[] stores =
-            [new StreamFolder(_folder["parts"]), new SnapshotStore(options, _receiver, TimeProvider.System, options.Room)];
+            [new StreamFolder(_folder["parts"]), new SnapshotStore(options, _receiver, TimeProvider.System, Disk.OfProcess)];
 
         foreach (var store in stores)
         {

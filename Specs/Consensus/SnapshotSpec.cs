@@ -153,19 +153,20 @@ public sealed class SnapshotSpec : IDisposable
     }
 
     [Fact]
-    public async Task Of_more_than_64_snapshots_each_excess_one_fails_and_places_are_reused()
+    public async Task Of_more_than_64_snapshots_the_others_wait_for_a_slot()
     {
         (var a, var b) = Pair();
         var gate = new TaskCompletionSource();
         Task<SnapshotResult>[] running = [.. Enumerable.Range(1, 64).Select(shard => Send(shard, gate.Task))];
+        await Eventually.Holds(() => _target.Names.Count() == 64, () => "not all snapshots have begun");
 
-        var excess = await Task.WhenAll(Enumerable.Range(65, 10).Select(shard => Send(shard, gate.Task)));
-        Assert.All(excess, result => Assert.Equal(SnapshotStatus.TooMany, result.Status));
+        Task<SnapshotResult>[] excess = [.. Enumerable.Range(65, 10).Select(shard => Send(shard, Task.CompletedTask))];
+        var waiting = a.Transport.Udp.Counters.WaitingStreams;
+        await Eventually.Holds(() => waiting.Of(Diagnostics.StreamWaitReason.Slot) == 10, () => "the others don't wait");
 
         gate.SetResult();
-        Assert.All(await Task.WhenAll(running), result => Assert.Equal(SnapshotStatus.Delivered, result.Status));
-        Assert.Equal(SnapshotStatus.Delivered, (await Send(65, Task.CompletedTask)).Status);
-        Assert.Equal(65, b.Snapshots.Count);
+        Assert.All(await Task.WhenAll([.. running, .. excess]), result => Assert.Equal(SnapshotStatus.Delivered, result.Status));
+        Assert.Equal(74, b.Snapshots.Count);
 
         Task<SnapshotResult> Send(int shard, Task gate)
         {
@@ -274,7 +275,7 @@ public sealed class SnapshotSpec : IDisposable
 
         await cancellation.CancelAsync();
 
-        Assert.Equal(SnapshotStatus.Cancelled, (await sending).Status);
+        Assert.Equal(cancellation.Token, (await Assert.ThrowsAnyAsync<OperationCanceledException>(() => sending)).CancellationToken);
         await NothingIsLeft();
     }
 

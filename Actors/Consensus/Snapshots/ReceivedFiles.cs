@@ -3,6 +3,7 @@ using ActorUdp.Streams;
 namespace ActorUdp.Consensus;
 
 /// <summary>Divides the content of a snapshot into its files, and continues what an earlier attempt has stored of them.</summary>
+/// <param name="disk">The disk.</param>
 /// <param name="folder">The folder for the files.</param>
 /// <param name="files">Their checked paths, and their lengths.</param>
 /// <param name="hiddenId">
@@ -11,11 +12,12 @@ namespace ActorUdp.Consensus;
 /// </param>
 /// <param name="flushes">Flushes single files. After <see cref="Dispose"/>, some may still run.</param>
 /// <param name="isPublic">Whether other accounts may read the files.</param>
-internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? hiddenId, FileFlushes flushes, bool isPublic)
-    : IDisposable
+internal sealed class ReceivedFiles(
+    Disk disk, string folder, SnapshotFile[] files, Guid? hiddenId, FileFlushes flushes, bool isPublic) : IDisposable
 {
     // Null if each file is flushed. Each flush waits for the device, but that of the whole disk also waits for the files of others.
-    private readonly WholeDisk? _disk = files.Length > SnapshotFormat.FewFiles ? WholeDisk.TryOpen(Path.GetDirectoryName(folder)!) : null;
+    private readonly WholeDisk? _whole =
+        files.Length > SnapshotFormat.FewFiles ? disk.TryOpenWhole(Path.GetDirectoryName(folder)!) : null;
 
     private FileWriter? _file;
     private string? _existingFolder;
@@ -42,7 +44,7 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
         // The engine may have moved a file before the process ended. That file and all later ones are received again.
         var later = files.Skip(_complete + (_isBegun ? 1 : 0));
         foreach (var path in later.SelectMany(file => (string[])[PathOf(file), IncompletePathOf(file)]).Where(File.Exists))
-            File.Delete(path);
+            disk.Delete(path);
         FlushAndDropCache(stored);
         return stored;
     }
@@ -66,7 +68,7 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
     public void Complete(CancellationToken cancellationToken)
     {
         // Only empty files and one of unknown length are left.
-        Readers.CreateFolder(folder, isPublic);
+        disk.CreateFolder(folder, isPublic);
         while (_complete < files.Length)
         {
             if (OpenNext() < files[_complete].Length)
@@ -74,16 +76,16 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
             CloseFile();
         }
         flushes.Finish();
-        if (_disk is null)
+        if (_whole is null)
             FlushFolders(cancellationToken);
         else
-            _disk.Flush();
+            _whole.Flush();
     }
 
     public void Dispose()
     {
         _file?.Dispose();
-        _disk?.Dispose();
+        _whole?.Dispose();
     }
 
     private string PathOf(SnapshotFile file) => Path.Join(folder, file.Name.TrimEnd('/').Replace('/', Path.DirectorySeparatorChar));
@@ -117,11 +119,11 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
         var path = IncompletePathOf(file);
         var parent = file.IsFolder ? path : Path.GetDirectoryName(path)!;
         if (parent != _existingFolder)
-            Readers.CreateFolder(parent, isPublic);
+            disk.CreateFolder(parent, isPublic);
         _existingFolder = parent;
         try
         {
-            _file = file.IsFolder ? null : new FileWriter(path, _isBegun ? FileMode.Open : FileMode.CreateNew, isPublic);
+            _file = file.IsFolder ? null : new FileWriter(disk, path, _isBegun ? FileMode.Open : FileMode.CreateNew, isPublic);
             return _file?.Length ?? 0;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException && !_isBegun && Path.Exists(path))
@@ -136,7 +138,7 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
         _file = null;
 
         // Only the handle that has written a file is sure to learn of its errors.
-        if (written is not null && _disk is null)
+        if (written is not null && _whole is null)
             flushes.Add(written.Handle);
         else
             written?.Dispose();
@@ -144,7 +146,7 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
         {
             // Windows can't move open files.
             flushes.Finish();
-            FileRename.Replace(IncompletePathOf(files[_complete]), PathOf(files[_complete]));
+            disk.Replace(IncompletePathOf(files[_complete]), PathOf(files[_complete]));
         }
         _isBegun = false;
         _complete++;
@@ -153,10 +155,10 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
     /// <summary>The hash of what an earlier attempt has stored must be that of the bytes on the disk.</summary>
     private void FlushAndDropCache(List<SourceFile> stored)
     {
-        if (_disk is null)
-            stored.ForEach(file => flushes.Add(File.OpenHandle(file.Path, FileMode.Open, DiskSync.Access)));
+        if (_whole is null)
+            stored.ForEach(file => flushes.Add(disk.OpenForFlush(file.Path, FileShare.Read)));
         else
-            _disk.Flush();
+            _whole.Flush();
         flushes.Finish();
         foreach (var file in stored)
         {
@@ -176,7 +178,7 @@ internal sealed class ReceivedFiles(string folder, SnapshotFile[] files, Guid? h
         foreach (var changed in folders)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            DiskSync.FlushFolder(changed);
+            disk.FlushFolder(changed);
         }
     }
 }

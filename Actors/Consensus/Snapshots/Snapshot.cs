@@ -28,6 +28,13 @@ public sealed record ReceivedSnapshot(Snapshot Snapshot, PeerAddress Peer, IRead
     /// has processed the snapshot.
     /// </summary>
     public string Folder { get; init; } = "";
+
+    /// <summary>
+    /// Opens the content as a stream: that of the sender's <see cref="Stream"/>, or all <see cref="Files"/>, one after another.
+    /// Dispose it before the engine has processed the snapshot.
+    /// </summary>
+    /// <exception cref="IOException">A file was moved or removed.</exception>
+    public Stream OpenRead() => new FileSequence(head: default, [.. Files.Select(SourceFile.At)], keepsOpen: false);
 }
 
 /// <summary>How the sending of a snapshot ended.</summary>
@@ -41,16 +48,13 @@ public enum SnapshotStatus : byte
     /// <summary>The receiver has stored the snapshot durably, verified its SHA-256, and its engine has processed it.</summary>
     Delivered,
 
-    /// <summary>The address of the receiving replica is not known.</summary>
+    /// <summary>The address of the receiving replica is not known, or was removed meanwhile.</summary>
     UnknownReplica,
 
-    /// <summary>This node already sends as many snapshots as the options allow.</summary>
-    TooMany,
-
     /// <summary>A newer snapshot, or the same one, is being sent to the replica.</summary>
-    Superseded,
+    Superseded = 3,
 
-    /// <summary>The receiver refused the snapshot, or could not store it.</summary>
+    /// <summary>The receiver refused the snapshot or the connection, or could not store the snapshot.</summary>
     Refused,
 
     /// <summary>The receiver didn't answer for <c>give-up-timeout</c>.</summary>
@@ -59,8 +63,8 @@ public enum SnapshotStatus : byte
     /// <summary>The content could not be read, or changed while it was sent.</summary>
     ContentFailed,
 
-    /// <summary>The caller has cancelled the snapshot, or the transport was closed.</summary>
-    Cancelled,
+    /// <summary>The transport was disposed.</summary>
+    Closed,
 
     /// <summary>The snapshot has too many files, or their paths are too long. Nothing was sent.</summary>
     TooLarge,

@@ -25,6 +25,7 @@ internal static class SnapshotFormat
     /// <exception cref="ArgumentException">The snapshot has too much data.</exception>
     public static void Check(Snapshot snapshot)
     {
+        ArgumentNullException.ThrowIfNull(snapshot);
         if (snapshot.Data.Length > MaximumData)
             throw new ArgumentException($"The snapshot has {snapshot.Data.Length} bytes of data; allowed are {MaximumData}.");
     }

@@ -17,20 +17,24 @@ internal sealed class SnapshotStore : StreamStore
     /// <param name="options">The options.</param>
     /// <param name="handler">The engine.</param>
     /// <param name="time">The transport's time.</param>
-    /// <param name="room">The space on the disks.</param>
-    public SnapshotStore(ConsensusOptions options, IConsensusHandler handler, TimeProvider time, DiskRoom room)
+    /// <param name="disk">The disk.</param>
+    public SnapshotStore(ConsensusOptions options, IConsensusHandler handler, TimeProvider time, Disk disk)
     {
+        Flush = disk.Flush;
         _handler = handler;
         _folder = options.SnapshotFolder.Length == 0 ? "" : Path.GetFullPath(options.SnapshotFolder);
-        Parts = _folder.Length == 0 ? null : new IdleParts(new PartRules(_folder, AreFolders: true, _keepIncomplete), time, room);
+        Parts = _folder.Length == 0 ? null : new IdleParts(new PartRules(_folder, AreFolders: true, _keepIncomplete), time, disk);
         Parts?.RemoveUseless();
     }
 
     /// <summary>Cancels the stream of an older snapshot.</summary>
     public Action<StreamOffer> Cancel { get; set; } = _ => { };
 
+    /// <summary>Called when the engine has processed a snapshot.</summary>
+    public Action Processed { get; init; } = () => { };
+
     /// <summary>Makes the written content of a file durable. Specs replace it.</summary>
-    public Action<SafeFileHandle> Flush { get; set; } = DiskSync.Flush;
+    public Action<SafeFileHandle> Flush { get; set; }
 
     internal override IdleParts? Parts { get; }
 
@@ -70,7 +74,8 @@ internal sealed class SnapshotStore : StreamStore
             parts.RemoveAllOf(name, except: path);
             DiskSync.CreateFolder(_folder);
             part = await Part.OpenAsync(parts, name, offer, Math.Max(offer.Length ?? 0, metadata.Space), wait, cancellationToken).ConfigureAwait(true);
-            var target = new SnapshotTarget(metadata, offer, part, new FileFlushes(Flush), _handler, () => End(replica, turn));
+            var flushes = new FileFlushes(parts.Disk, Flush);
+            var target = new SnapshotTarget(metadata, offer, part, flushes, _handler, Processed, () => End(replica, turn));
             target.Begin();
             return target;
         }

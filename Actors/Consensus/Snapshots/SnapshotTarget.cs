@@ -11,14 +11,16 @@ namespace ActorUdp.Consensus;
 /// <param name="part">The hidden folder. It may have files of an earlier attempt. This object disposes it.</param>
 /// <param name="flushes">Flushes its files.</param>
 /// <param name="handler">The engine.</param>
+/// <param name="onProcessed">Called when the engine has taken the snapshot.</param>
 /// <param name="onClosed">Called when nothing uses the files any more.</param>
 internal sealed class SnapshotTarget(
-    SnapshotMetadata metadata, StreamOffer offer, Part part, FileFlushes flushes, IConsensusHandler handler, Action onClosed)
+    SnapshotMetadata metadata, StreamOffer offer, Part part, FileFlushes flushes, IConsensusHandler handler, Action onProcessed,
+    Action onClosed)
     : StreamTarget
 {
     // Null until the list is complete.
     private ReceivedFiles? _files =
-        metadata.Files is { } named ? new(part.Path, named, offer.ContentId, flushes, part.IsPublic) : null;
+        metadata.Files is { } named ? new(part.Disk, part.Path, named, offer.ContentId, flushes, part.IsPublic) : null;
 
     private FileWriter? _list;
     private List<SourceFile> _stored = [];
@@ -37,14 +39,14 @@ internal sealed class SnapshotTarget(
         {
             // The stored list is damaged.
             _stored = [];
-            IdleParts.Delete(part.Path);
+            part.Disk.Delete(part.Path);
         }
         catch
         {
             CloseFiles();
             throw;
         }
-        Readers.CreateFolder(part.Path, part.IsPublic);
+        part.Disk.CreateFolder(part.Path, part.IsPublic);
     }
 
     public override Stream? OpenStored() => _stored.Count == 0 ? null : new FileSequence(head: default, _stored, keepsOpen: false);
@@ -55,6 +57,7 @@ internal sealed class SnapshotTarget(
         var ofList = _files is null ? WriteList(bytes.Span) : 0;
         _files?.Write(bytes.Span[ofList..]);
         part.OnStored(bytes.Length);
+        await part.Disk.WhenDone(cancellationToken).ConfigureAwait(true);
     }
 
     public override async ValueTask CompleteAsync(ReadOnlyMemory<byte> sha256, CancellationToken cancellationToken)
@@ -64,8 +67,9 @@ internal sealed class SnapshotTarget(
             WriteList([]);
         var files = _files ?? throw FileList.Invalid();
         files.Complete(cancellationToken);
-        DiskSync.FlushFolder(part.Path);
-        DiskSync.FlushFolder(Path.GetDirectoryName(part.Path)!);
+        part.Disk.FlushFolder(part.Path);
+        part.Disk.FlushFolder(Path.GetDirectoryName(part.Path)!);
+        await part.Disk.WhenDone(cancellationToken).ConfigureAwait(true);
         try
         {
             var received = new ReceivedSnapshot(metadata.Snapshot, offer.Peer, files.Paths) { Folder = files.Folder };
@@ -78,6 +82,7 @@ internal sealed class SnapshotTarget(
 
         // An engine that was told to stop may have returned without taking the snapshot.
         cancellationToken.ThrowIfCancellationRequested();
+        onProcessed();
         part.Discard();
     }
 
@@ -119,7 +124,7 @@ internal sealed class SnapshotTarget(
     /// <returns>How many of the bytes belong to the list.</returns>
     private int WriteList(ReadOnlySpan<byte> bytes)
     {
-        _list ??= new FileWriter(ListPath, FileMode.OpenOrCreate, part.IsPublic);
+        _list ??= new FileWriter(part.Disk, ListPath, FileMode.OpenOrCreate, part.IsPublic);
         var length = (int)Math.Min(bytes.Length, metadata.ListLength - _list.Length);
         _list.Write(bytes[..length]);
         if (_list.Length == metadata.ListLength)
@@ -133,7 +138,7 @@ internal sealed class SnapshotTarget(
     private ReceivedFiles ReadList()
     {
         var files = FileList.Read(File.ReadAllBytes(ListPath), offer.Length!.Value - metadata.ListLength);
-        return new ReceivedFiles(Path.Combine(part.Path, "files"), files, hiddenId: null, flushes, part.IsPublic);
+        return new ReceivedFiles(part.Disk, Path.Combine(part.Path, "files"), files, hiddenId: null, flushes, part.IsPublic);
     }
 
     private void CloseFiles()

@@ -72,6 +72,8 @@ public sealed class TransportCounters
 
     internal WaitingStreams WaitingStreams { get; } = new();
 
+    internal ConsensusCounters Consensus { get; } = new();
+
     /// <summary>Received datagrams with a verdict. <see cref="Verdict.Ok"/> counts the valid ones.</summary>
     public long Of(Verdict verdict) => Volatile.Read(ref _verdicts[(int)verdict]);
 
@@ -125,7 +127,7 @@ public sealed class TransportCounters
 
     internal void Count(UndeliveredReason reason, long messages) => Interlocked.Add(ref _undelivered[(int)reason], messages);
 
-    internal void Count(UnsentReason reason) => Interlocked.Increment(ref _unsent[(int)reason]);
+    internal void Count(UnsentReason reason, long messages = 1) => Interlocked.Add(ref _unsent[(int)reason], messages);
 
     internal void InboxOverflow() => Interlocked.Increment(ref _inboxOverflows);
 

@@ -57,7 +57,8 @@ internal static class TransportMetrics
 
     static TransportMetrics()
     {
-        Counter("actorudp.message.sent", "{message}", "Messages accepted for sending.", node => node.SendTotals.Read().Messages);
+        Counter("actorudp.message.sent", "{message}", "Messages accepted for sending.", node =>
+            node.SendTotals.Read().Messages + node.Counters.Consensus.FurtherSent);
         Counter("actorudp.message.delivered", "{message}", "Received messages delivered to actors and handlers.", node => node.Counters.MessagesDelivered);
         Counter(
             Undelivered,
@@ -83,6 +84,12 @@ internal static class TransportMetrics
         Amount(
             "actorudp.stream.waiting", "{stream}", "Streams and snapshots that wait for their turn.", "actorudp.stream.wait",
             node => By<StreamWaitReason>(node.Counters.WaitingStreams.Of));
+        Counter("actorudp.consensus.refused", "{message}", "Messages of consensus engines that weren't accepted.", ErrorType, node =>
+            By(node.Counters.Consensus.Refusals));
+        Counter("actorudp.snapshot.sent", "{snapshot}", "Snapshots whose sending has ended.", "actorudp.snapshot.outcome", node =>
+            By(node.Counters.Consensus.Snapshots));
+        Counter("actorudp.snapshot.received", "{snapshot}", "Snapshots that this node's engine has processed.", node =>
+            node.Counters.Consensus.SnapshotsReceived);
         Amount("actorudp.peer.connected", "{peer}", "Peers that this node can send to.", "network.transport", Connected);
         Amount("actorudp.peer.disconnected", "{peer}", "Peers that don't answer.", node =>
             node.Peers().Count(peer => !IsConnected(peer.Stats)));
@@ -235,6 +242,9 @@ internal static class TransportMetrics
     private static IEnumerable<(string, long)> By<TReason>(Func<TReason, long> count, string prefix = "")
         where TReason : struct, Enum =>
         Enum.GetValues<TReason>().Select(reason => (prefix + NameOf(reason), count(reason)));
+
+    private static IEnumerable<(string, long)> By(NamedCounts counts) =>
+        counts.Read().Select(count => (JsonNamingPolicy.SnakeCaseLower.ConvertName(count.Name), count.Count));
 
     private static void Counter(string name, string unit, string description, Func<MeteredNode, long> read) =>
         _meter.CreateObservableCounter(name, () => Measure(read), unit, description);

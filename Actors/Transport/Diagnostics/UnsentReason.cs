@@ -1,6 +1,6 @@
 namespace ActorUdp.Diagnostics;
 
-/// <summary>Why a message between Akka's actors became a dead letter instead of being sent.</summary>
+/// <summary>Why a message of an actor or a consensus engine was given up before it reached a send queue.</summary>
 internal enum UnsentReason
 {
     /// <summary>The node doesn't answer.</summary>

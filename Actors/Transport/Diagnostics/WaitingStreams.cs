@@ -3,7 +3,7 @@ namespace ActorUdp.Diagnostics;
 /// <summary>What a stream or a snapshot waits for.</summary>
 internal enum StreamWaitReason
 {
-    /// <summary>The receiver already has as many streams as it takes.</summary>
+    /// <summary>The sender or the receiver already has as many streams as it takes.</summary>
     Slot,
 
     /// <summary>Other transfers need the free space of the disk.</summary>

@@ -9,6 +9,9 @@ namespace ActorUdp.Messaging;
 /// </summary>
 internal static class Envelope
 {
+    /// <summary>The name that receives the answers to all streams of a node.</summary>
+    public const string StreamReplies = "actor-udp-streams";
+
     /// <summary>The highest number of a heading; the lowest is 1.</summary>
     public const int MaximumNumber = 1023;
 

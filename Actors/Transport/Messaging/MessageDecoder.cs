@@ -32,6 +32,7 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
     private int _deliveredToActors;
     private bool _hasMessages;
     private bool _hasOpenedWayBack;
+    private bool _isEnding;
     private long _decompressed;
 
     // A message that is to be delivered again, on another thread. Until then, no other is polled, so that it remains valid.
@@ -71,6 +72,21 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
     /// </summary>
     /// <returns>Whether the message is postponed.</returns>
     public bool TryPostpone() => IsPostponed = EndpointThread.IsCurrent;
+
+    /// <summary>
+    /// No further message of the current one's lane is delivered until a task has completed. Only handlers that get one message
+    /// at a time may call it, and not for an unreliable message.
+    /// </summary>
+    public void PauseUntil(Task task)
+    {
+        if (task.IsCompleted || _isEnding)
+            return;
+        link.Connection.HoldLast(() => !task.IsCompleted && !_isEnding);
+        _ = WakeAfterAsync(task);
+    }
+
+    /// <summary>The connection ends. The peer has an acknowledgement for the messages that wait, so they are delivered.</summary>
+    public void EndPauses() => _isEnding = true;
 
     /// <summary>A channel back to the dialer. It is limited like all peers that only received messages name. Thread-safe.</summary>
     public PeerChannel OpenReply(ChannelKind kind, string recipient) =>
@@ -123,6 +139,12 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
     // Replies to bulk messages are usually small. They must not wait behind bulk data of the other direction.
     private static ChannelKind ReplyKind(ChannelKind request) =>
         request == ChannelKind.Control ? ChannelKind.Control : ChannelKind.Ordinary;
+
+    private async Task WakeAfterAsync(Task task)
+    {
+        await task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        link.Wake();
+    }
 
     /// <returns>Null if the number isn't assigned, or the channel has no numbers.</returns>
     private InboundHeading? FindHeading(in InboundMessage message, int number, ReadOnlySpan<byte> full)

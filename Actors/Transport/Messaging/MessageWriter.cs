@@ -44,6 +44,9 @@ internal ref struct MessageWriter
     /// <inheritdoc cref="OutboundMessage.IsOverhead"/>
     public bool IsOverhead { get; init; }
 
+    /// <inheritdoc cref="OutboundMessage.FurtherMessages"/>
+    public int FurtherMessages { get; init; }
+
     /// <summary>Whether the message is for the connection that exists now.</summary>
     public readonly bool IsConnected => Epoch != 0 && Connection.Terms.Epoch == Epoch;
 
@@ -77,5 +80,6 @@ internal ref struct MessageWriter
         Epoch = Epoch,
         Revision = Revision,
         IsOverhead = IsOverhead,
+        FurtherMessages = FurtherMessages,
     });
 }

@@ -17,6 +17,9 @@ internal abstract class StreamContent : IAsyncDisposable
     /// <summary>Whether everybody may read the source. False if that isn't known.</summary>
     public virtual bool IsPublic => false;
 
+    /// <summary>Whether a read was begun. Content that can't be read twice is then used up.</summary>
+    public bool IsBegun { get; set; }
+
     /// <summary>Completes when code of the application that outlasts <see cref="DisposeAsync"/> has ended, with its exception.</summary>
     public Task Stopped { get; protected set; } = Task.CompletedTask;
 
@@ -113,12 +116,22 @@ internal sealed class ReaderContent(Stream stream) : StreamContent
 
     public override long Length { get; } = stream.CanSeek ? stream.Length - stream.Position : StreamFrame.Offer.UnknownLength;
 
-    // A derived class may decrypt its file, and the mode of a pipe says nothing about its content.
+    // The mode of anything else says nothing about its content.
     public override bool IsPublic { get; } =
-        stream.GetType() == typeof(FileStream) && stream.CanSeek && Readers.IsPublic(((FileStream)stream).SafeFileHandle);
+        StreamThreads.IsRegularFile(stream) && Readers.IsPublic(((FileStream)stream).SafeFileHandle);
 
-    public override ValueTask<int> ReadAsync(Memory<byte> target, CancellationToken cancellationToken) =>
-        stream.ReadAtLeastAsync(target, target.Length, throwOnEndOfStream: false, cancellationToken);
+    public override async ValueTask<int> ReadAsync(Memory<byte> target, CancellationToken cancellationToken)
+    {
+        var filled = 0;
+        while (filled < target.Length)
+        {
+            var read = await StreamThreads.ReadAsync(stream, target[filled..], cancellationToken).ConfigureAwait(true);
+            if (read == 0)
+                break;
+            filled += read;
+        }
+        return filled;
+    }
 
     public override bool TryRewind(long position)
     {

@@ -92,7 +92,7 @@ internal sealed class StreamReceive(NodeServices node, ulong host, StreamOffer o
     public void Refuse(StreamRefusal reason, string text) => Update(s => s.Refuse(reason, text));
 
     /// <summary>Stops storing. If the stream wasn't refused, what is stored is kept.</summary>
-    public void Suspend() => _ = TryAsync(() => new(_stopped.CancelAsync()));
+    public void Suspend() => _ = TryAsync(() => new(node.Environment.StreamThreads.CancelAsync(_stopped)));
 
     /// <summary>Stores the content.</summary>
     /// <param name="store">The store.</param>
@@ -216,7 +216,7 @@ internal sealed class StreamReceive(NodeServices node, ulong host, StreamOffer o
         var buffer = ArrayPool<byte>.Shared.Rent(OutgoingStream.MinimumWindow);
         await using (stored.ConfigureAwait(true))
         {
-            while (await stored.ReadAsync(buffer, _stopped.Token).ConfigureAwait(true) is > 0 and int read)
+            while (await StreamThreads.ReadAsync(stored, buffer, _stopped.Token).ConfigureAwait(true) is > 0 and int read)
             {
                 StreamThreads.Append(hash, buffer.AsSpan(0, read));
                 length += read;

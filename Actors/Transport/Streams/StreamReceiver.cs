@@ -123,10 +123,10 @@ public sealed class StreamReceiver : IAsyncDisposable
         new(SHA256.HashData(Encoding.UTF8.GetBytes($"{HostCounts.LongNumberOf(host)}\n{offer.Content}\n{offer.Name}")).AsSpan(0, 16));
 
     // The disk may block.
-    private static void Tidy(IdleParts parts)
+    private void Tidy(IdleParts parts)
     {
         if (parts.HasExpired)
-            StreamThreads.Start(parts.RemoveExpired);
+            _node.Environment.StreamThreads.Start(parts.RemoveExpired);
     }
 
     private StreamReceive[] ActiveWith(Guid content)
@@ -171,10 +171,13 @@ public sealed class StreamReceiver : IAsyncDisposable
                 // The sender asks again, and may find a new receiver.
                 return;
             }
-            var ofHost = _active.Values.Count(s => s.Host == host);
-            if (ofHost >= MaximumStreamsPerHost || _active.Count >= MaximumStreams)
+
+            // A sender may hear of the end of a stream, and offer the next one, before the first is removed here.
+            StreamReceive[] running = [.. _active.Values.Where(s => !s.Ended.IsCompleted)];
+            var ofHost = running.Count(s => s.Host == host);
+            if (ofHost >= MaximumStreamsPerHost || running.Length >= MaximumStreams)
             {
-                var text = $"the receiver is processing {_active.Count} streams, {ofHost} of them from this host";
+                var text = $"the receiver is processing {running.Length} streams, {ofHost} of them from this host";
                 sender.TrySend(new StreamFrame.Refuse(offer.Id, StreamRefusal.TooManyStreams, text).Encode());
                 return;
             }
@@ -201,7 +204,8 @@ public sealed class StreamReceiver : IAsyncDisposable
         async Task RunAsync()
         {
             var before = Task.WhenAll([_replaced, .. earlier.Select(s => s.Ended)]);
-            Remove(offer.Id, await StreamThreads.Run(() => stream.RunAsync(_store, before)).ConfigureAwait(false));
+            var storing = _node.Environment.StreamThreads.Run(() => stream.RunAsync(_store, before));
+            Remove(offer.Id, await storing.ConfigureAwait(false));
         }
     }
 

@@ -1,6 +1,7 @@
-using System.Threading.Channels;
+using System.Collections.Concurrent;
 using ActorUdp.Configuration;
 using ActorUdp.Endpoints;
+using ActorUdp.Messaging;
 using ActorUdp.Protocol;
 
 namespace ActorUdp.Streams;
@@ -12,9 +13,9 @@ internal sealed class StreamSend : IAsyncDisposable
 
     private static readonly TimeSpan _tick = TimeSpan.FromMilliseconds(100);
 
-    // The receiver repeats lost answers.
-    private readonly Channel<StreamFrame?> _inbox = Channel.CreateBounded<StreamFrame?>(
-        new BoundedChannelOptions(MaximumWaitingFrames) { SingleReader = true, FullMode = BoundedChannelFullMode.DropWrite });
+    // A Channel would wake its reader through the thread pool, which a simulation doesn't control.
+    private readonly ConcurrentQueue<StreamFrame> _inbox = new();
+    private readonly ChangeSignal _news = new();
 
     private readonly NodeServices _node;
     private readonly PeerChannel _channel;
@@ -43,7 +44,7 @@ internal sealed class StreamSend : IAsyncDisposable
         _started = node.Clock.Now;
         _limits = options.RateLimit is null ? [hostLimit] : [hostLimit, options.RateLimit];
         var giveUp = options.GiveUpTimeout ?? node.Settings.GiveUpTimeout;
-        var contentId = options.ContentId ?? content.Id ?? TransientId.Create(Guid.NewGuid(), giveUp);
+        var contentId = options.ContentId ?? content.Id ?? TransientId.Create(node.NewId(), giveUp);
         _stream = new OutgoingStream(id, contentId, name, content.Length, options.Metadata, giveUp, _started)
         {
             IsPublic = options.IsPublic || content.IsPublic,
@@ -54,7 +55,13 @@ internal sealed class StreamSend : IAsyncDisposable
     }
 
     /// <summary>Called by any thread with the receiver's answers.</summary>
-    public void OnFrame(StreamFrame frame) => _inbox.Writer.TryWrite(frame);
+    public void OnFrame(StreamFrame frame)
+    {
+        // The receiver repeats lost answers.
+        if (_inbox.Count < MaximumWaitingFrames)
+            _inbox.Enqueue(frame);
+        _news.Raise();
+    }
 
     public async Task<StreamResult> RunAsync(CancellationToken cancellationToken)
     {
@@ -65,7 +72,9 @@ internal sealed class StreamSend : IAsyncDisposable
             {
                 // WhenAny below completes normally.
                 cancellationToken.ThrowIfCancellationRequested();
+                var news = _news.Next;
                 ReadInbox();
+                EndIfRejected();
                 if (_stream.PollFrame(_node.Clock.Now) is { } frame)
                 {
                     await SendAsync(frame.Encode(), cancellationToken).ConfigureAwait(true);
@@ -73,7 +82,7 @@ internal sealed class StreamSend : IAsyncDisposable
                 else if (_stream.Outcome is null && !await SendChunkAsync(cancellationToken).ConfigureAwait(true))
                 {
                     // Content can come slowly. Answers are processed meanwhile.
-                    var inbox = _inbox.Reader.WaitToReadAsync(cancellationToken).AsTask();
+                    var inbox = news.WaitAsync(cancellationToken);
                     Task next = _reading is null ? inbox : Task.WhenAny(_reading, inbox);
                     await next.ConfigureAwait(true);
                 }
@@ -99,14 +108,14 @@ internal sealed class StreamSend : IAsyncDisposable
         if (outcome.Status is StreamStatus.ContentFailed)
             Cancel("the sender could not read the content, or it has changed");
         return new StreamResult(
-            outcome.Status, outcome.Refusal, outcome.Text, _stream.Stored, _sent, _window.Hash, (int)_stream.Attempts,
+            outcome.Status, outcome.Refusal, TextOf(outcome), _stream.Stored, _sent, _window.Hash, (int)_stream.Attempts,
                 _node.Clock.Now - _started);
     }
 
     public async ValueTask DisposeAsync()
     {
         await _ticks.DisposeAsync().ConfigureAwait(true);
-        await TryAsync(() => new(_ended.CancelAsync())).ConfigureAwait(true);
+        await TryAsync(() => new(_node.Environment.StreamThreads.CancelAsync(_ended))).ConfigureAwait(true);
         await (_reading ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _ended.Dispose();
         _window.Dispose();
@@ -122,10 +131,26 @@ internal sealed class StreamSend : IAsyncDisposable
 
     private void OnTick()
     {
-        // While the loop is busy, ticks must not take the place of answers.
-        if (!_inbox.Reader.TryPeek(out _))
-            _inbox.Writer.TryWrite(null);
+        _news.Raise();
         _life.OnTick(_node.Clock.Now);
+    }
+
+    /// <summary>Waiting doesn't help if the peer has said that it doesn't talk to this node.</summary>
+    private void EndIfRejected()
+    {
+        if (_channel.Unavailable is not { Reason: UnavailableReason.Rejected or UnavailableReason.TlsFailed } cause)
+            return;
+        var passesByItself = cause.Reject is RejectReason.ShuttingDown or RejectReason.TooManyConnections;
+        if (!passesByItself)
+            _stream.OnFrame(new StreamFrame.Refuse(_stream.Id, StreamRefusal.NotAccepted, cause.Message), _node.Clock.Now);
+    }
+
+    private string TextOf(StreamOutcome outcome)
+    {
+        if (outcome.Status != StreamStatus.Unreachable || _node.IsShuttingDown)
+            return outcome.Text;
+        var cause = _channel.Unavailable?.Message ?? $"check that {_channel.Peer} has a receiver named '{_channel.Recipient}'";
+        return $"{outcome.Text}: {cause}";
     }
 
     // What can't be closed must not hide the result.
@@ -155,15 +180,12 @@ internal sealed class StreamSend : IAsyncDisposable
 
     private void ReadInbox()
     {
-        while (_inbox.Reader.TryRead(out var frame))
+        while (_inbox.TryDequeue(out var frame))
         {
-            if (frame is not null)
-            {
-                var stored = _stream.Stored;
-                _stream.OnFrame(frame, _node.Clock.Now);
-                if (_stream.Stored != stored)
-                    ReportProgress();
-            }
+            var stored = _stream.Stored;
+            _stream.OnFrame(frame, _node.Clock.Now);
+            if (_stream.Stored != stored)
+                ReportProgress();
         }
     }
 

@@ -1,37 +1,31 @@
 using System.Collections.Concurrent;
-using System.Security.Cryptography;
 using System.Text;
 using ActorUdp.Endpoints;
 using ActorUdp.Messaging;
 using ActorUdp.Protocol;
+using Envelope = ActorUdp.Messaging.Envelope;
 
 namespace ActorUdp.Streams;
 
 /// <summary>The streams that this node sends. Thread-safe.</summary>
 internal sealed class StreamSender
 {
-    /// <summary>The name that receives the answers of all receivers.</summary>
-    private const string ReplyName = "actor-udp-streams";
-
     private static readonly TimeSpan _longestTimeout = TimeSpan.FromDays(365);
 
     private readonly ConcurrentDictionary<Guid, StreamSend> _active = new();
     private readonly ConcurrentDictionary<string, StreamRateLimit> _hostLimits = new(StringComparer.OrdinalIgnoreCase);
 
     private readonly NodeServices _node;
-    private readonly RandomNumberGenerator _random;
-    private readonly Func<PeerAddress, string, string, PeerChannel> _open;
+    private readonly OutboundLinks _links;
 
     /// <param name="node">The node.</param>
     /// <param name="recipients">Gets the recipient for replies.</param>
-    /// <param name="random">Makes the IDs of streams.</param>
-    /// <param name="open">Opens a bulk channel to a recipient at a peer, with a name for replies.</param>
-    public StreamSender(
-        NodeServices node, RecipientRegistry recipients, RandomNumberGenerator random, Func<PeerAddress, string, string,
-            PeerChannel> open)
+    /// <param name="links">The links to the receivers.</param>
+    public StreamSender(NodeServices node, RecipientRegistry recipients, OutboundLinks links)
     {
-        (_node, _random, _open) = (node, random, open);
-        recipients.Register(ReplyName, new Recipient(OnReply) { IsOfStreams = true });
+        _node = node;
+        _links = links;
+        recipients.Register(Envelope.StreamReplies, new Recipient(OnReply) { IsOfStreams = true });
     }
 
     /// <param name="peer">The receiver.</param>
@@ -49,8 +43,17 @@ internal sealed class StreamSender
         if (options.GiveUpTimeout is { } timeout && (timeout <= TimeSpan.Zero || timeout > _longestTimeout))
             throw new ArgumentException($"The {nameof(StreamOptions.GiveUpTimeout)} of the stream is {timeout}; allowed is up to {_longestTimeout}.");
         var id = NewId();
-        var channel = _open(peer, options.Recipient, ReplyName);
-        var content = open();
+        using var hold = new LinkHold();
+        var channel = new PeerChannel(_node, _links, peer, ChannelKind.Bulk, options.Recipient, Envelope.StreamReplies) { Hold = hold };
+        StreamContent content;
+        try
+        {
+            content = open();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return new(StreamStatus.ContentFailed, Refusal: null, e.Message, 0, 0, Sha256: default, Attempts: 0, TimeSpan.Zero);
+        }
         var send = new StreamSend(_node, channel, id, name, content, options, HostLimit(peer));
         await using (send.ConfigureAwait(false))
         {
@@ -58,7 +61,7 @@ internal sealed class StreamSender
             try
             {
                 // The caller continues while another thread reads the content.
-                return await StreamThreads.Run(() => send.RunAsync(cancellationToken)).ConfigureAwait(false);
+                return await _node.Environment.StreamThreads.Run(() => send.RunAsync(cancellationToken)).ConfigureAwait(false);
             }
             finally
             {
@@ -76,7 +79,7 @@ internal sealed class StreamSender
     private Guid NewId()
     {
         Span<byte> bytes = stackalloc byte[16];
-        _random.GetBytes(bytes);
+        _node.Environment.Random.GetBytes(bytes);
         return new Guid(bytes);
     }
 

@@ -19,6 +19,9 @@ public abstract class StreamStore
     /// <exception cref="StreamRefusedException">The stream is refused.</exception>
     public abstract ValueTask<StreamTarget> OpenAsync(StreamOffer offer, CancellationToken cancellationToken);
 
+    /// <summary>The same store for a node with this disk and this clock, which may be simulated.</summary>
+    internal virtual StreamStore On(Disk disk, TimeProvider time) => this;
+
     /// <summary>For stores that let transfers take turns.</summary>
     internal virtual ValueTask<StreamTarget> OpenAsync(StreamOffer offer, TransferWait wait, CancellationToken cancellationToken) =>
         OpenAsync(offer, cancellationToken);

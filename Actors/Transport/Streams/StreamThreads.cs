@@ -6,9 +6,9 @@ namespace ActorUdp.Streams;
 /// Threads that read, hash and store the content of streams. This keeps processors busy for seconds, and stores may block, so it
 /// must not occupy the thread pool, which also processes messages. Code that awaits with the context continues on these threads.
 /// No stream waits for a thread, so one that blocks delays no other. The limits for streams also limit their number.
-/// While other messages arrive, these threads often yield the processor.
+/// While other messages arrive, these threads often yield the processor. The TestKit replaces them by a node's turns.
 /// </summary>
-internal sealed class StreamThreads : SynchronizationContext
+internal class StreamThreads : SynchronizationContext
 {
     private static readonly TimeSpan _idleTime = TimeSpan.FromSeconds(5);
 
@@ -20,8 +20,6 @@ internal sealed class StreamThreads : SynchronizationContext
     // For how long messages are expected after another one, in milliseconds.
     private const long MessagePause = 100;
 
-    private static readonly StreamThreads _instance = new();
-
     private static long _messageAt = -MessagePause;
 
     // Locked while threads wait for work.
@@ -29,26 +27,41 @@ internal sealed class StreamThreads : SynchronizationContext
     private int _threads;
     private int _idle;
 
-    private StreamThreads()
+    protected StreamThreads()
     {
     }
 
+    public static StreamThreads OfProcess { get; } = new();
+
     /// <summary>Runs asynchronous work on these threads.</summary>
     /// <param name="work">An async method. An exception that isn't in its task would end the process.</param>
-    public static Task<T> Run<T>(Func<Task<T>> work)
+    public Task<T> Run<T>(Func<Task<T>> work)
     {
         var start = new TaskCompletionSource<Task<T>>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _instance.Post(_ => start.SetResult(work()), null);
+        Post(_ => start.SetResult(work()), null);
         return start.Task.Unwrap();
     }
 
     /// <summary>Runs work that may block on these threads. An exception would end the process.</summary>
-    public static void Start(Action work) => _instance.Post(_ => work(), null);
+    public void Start(Action work) => Post(_ => work(), null);
+
+    /// <summary>Cancels a token at once. Its callbacks belong to the application, so the caller doesn't wait for them.</summary>
+    public virtual Task CancelAsync(CancellationTokenSource source) => source.CancelAsync();
+
+    /// <summary>Reads from a stream on these threads. For a regular file, .NET would only block a thread of its pool instead.</summary>
+    public static ValueTask<int> ReadAsync(Stream stream, Memory<byte> target, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        return IsRegularFile(stream) ? new(stream.Read(target.Span)) : stream.ReadAsync(target, cancellationToken);
+    }
+
+    /// <summary>A derived class may decrypt its file, and a pipe may wait for ever.</summary>
+    public static bool IsRegularFile(Stream stream) => stream.GetType() == typeof(FileStream) && stream.CanSeek;
 
     /// <summary>Messages that don't belong to streams have arrived.</summary>
     public static void OnMessages()
     {
-        if (Volatile.Read(ref _instance._threads) > 0)
+        if (Volatile.Read(ref OfProcess._threads) > 0)
             Volatile.Write(ref _messageAt, Environment.TickCount64);
     }
 

@@ -79,6 +79,7 @@ internal sealed class StreamWindow(Guid id, StreamContent content, int chunkLeng
 
     private async ValueTask<int> FillAsync(Memory<byte> target, CancellationToken cancellationToken)
     {
+        content.IsBegun = true;
         try
         {
             return await content.ReadAsync(target, cancellationToken).ConfigureAwait(true);

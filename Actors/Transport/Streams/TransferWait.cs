@@ -37,6 +37,20 @@ internal sealed class TransferWait(NodeServices? node, string transfer)
         }
     }
 
+    /// <summary>Waits behind other transfers of this node. That is usual, so only the metric shows it.</summary>
+    public async Task InLineAsync(Task turn)
+    {
+        node?.Counters.WaitingStreams.Add(StreamWaitReason.Slot);
+        try
+        {
+            await turn.ConfigureAwait(false);
+        }
+        finally
+        {
+            node?.Counters.WaitingStreams.Remove(StreamWaitReason.Slot);
+        }
+    }
+
     private static string TextOf(StreamWaitReason reason) => reason switch
     {
         StreamWaitReason.Slot => "the receiver has as many streams as it takes",

@@ -14,9 +14,10 @@ internal static class TransientId
 
     /// <param name="random">Supplies the first half.</param>
     /// <param name="giveUp">How long the sender waits for a silent receiver.</param>
-    public static Guid Create(Guid random, TimeSpan giveUp)
+    public static Guid Create(ulong random, TimeSpan giveUp)
     {
-        var bytes = random.ToByteArray();
+        var bytes = new byte[2 * Half];
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes, random);
         Mark.CopyTo(bytes.AsSpan(Half));
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(Half + Mark.Length), (uint)Math.Ceiling(giveUp.TotalSeconds));
         return new Guid(bytes);

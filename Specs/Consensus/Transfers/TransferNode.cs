@@ -116,14 +116,14 @@ internal sealed class TransferNode : IAsyncDisposable
 
     private void Open()
     {
-        var options = new ConsensusOptions { SnapshotFolder = SnapshotFolder, Room = _room, MaximumSnapshots = 256 };
+        var options = new ConsensusOptions { SnapshotFolder = SnapshotFolder, Disk = new(_room), MaximumSnapshots = 256 };
         Engine = new Engine(System, options, snapshot => Installing(snapshot));
         Engine.Accepts = snapshot =>
         {
             Passing($"{snapshot.Shard}", Mischief.AcceptingBlocks);
             return true;
         };
-        _streams = Udp.ReceiveStreams(new WatchedFolder(new StreamFolder(Inbox, _time, _room), (name, place) => Passing(name, place)));
+        _streams = Udp.ReceiveStreams(new WatchedFolder(new StreamFolder(Inbox, _time, new(_room)), (name, place) => Passing(name, place)));
     }
 
     private sealed class LogReader(ConcurrentQueue<LogEvent> lines) : UntypedActor

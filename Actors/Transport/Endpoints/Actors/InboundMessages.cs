@@ -97,6 +97,7 @@ internal sealed class InboundMessages(InboundLink link, MessageDecoder channels,
     private void StopWaiting()
     {
         link.Connection.IsPaused = null;
+        channels.EndPauses();
         link.Connection.Memory.Close();
     }
 

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using ActorUdp.Configuration;
 using ActorUdp.Sockets;
+using ActorUdp.Streams;
 
 namespace ActorUdp.Endpoints;
 
@@ -18,6 +19,10 @@ internal sealed record TransportEnvironment
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     public IDatagramNetwork Network { get; init; } = SystemNetwork.Instance;
+
+    public Disk Disk { get; init; } = Disk.OfProcess;
+
+    public StreamThreads StreamThreads { get; init; } = StreamThreads.OfProcess;
 
     public Platform Platform { get; init; } = Platform.OfProcess;
 

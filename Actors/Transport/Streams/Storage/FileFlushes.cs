@@ -7,8 +7,9 @@ namespace ActorUdp.Streams;
 /// Flushes and closes files in the background, several at a time. They then share their waits for the device, and the transfer goes on.
 /// Used by one caller at a time.
 /// </summary>
+/// <param name="disk">Runs the flushes.</param>
 /// <param name="flush">Makes the content of a file durable.</param>
-internal sealed class FileFlushes(Action<SafeFileHandle> flush)
+internal sealed class FileFlushes(Disk disk, Action<SafeFileHandle> flush)
 {
     // Each one takes a thread and an open file. More are hardly faster.
     public const int MaximumRunning = 16;
@@ -31,7 +32,7 @@ internal sealed class FileFlushes(Action<SafeFileHandle> flush)
                 file.Dispose();
                 _failure.Throw();
             }
-            StreamThreads.Start(() => FlushAndClose(file));
+            disk.StartFlush(() => FlushAndClose(file));
             _running++;
         }
     }

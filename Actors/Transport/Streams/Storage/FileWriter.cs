@@ -10,11 +10,13 @@ internal sealed class FileWriter : IDisposable
 {
     private const long FlushInterval = 16 << 20;
 
+    private readonly Disk _disk;
     private long _flushed;
 
-    public FileWriter(string path, FileMode mode, bool isPublic)
+    public FileWriter(Disk disk, string path, FileMode mode, bool isPublic)
     {
-        Handle = Readers.OpenFile(path, mode, isPublic);
+        _disk = disk;
+        Handle = disk.OpenFile(path, mode, isPublic);
         try
         {
             Length = mode == FileMode.CreateNew ? 0 : RandomAccess.GetLength(Handle);
@@ -37,7 +39,7 @@ internal sealed class FileWriter : IDisposable
         while (!bytes.IsEmpty)
         {
             var length = Math.Min(bytes.Length, StreamThreads.StepSize);
-            RandomAccess.Write(Handle, bytes[..length], Length);
+            _disk.Write(Handle, bytes[..length], Length);
             Length += length;
             bytes = bytes[length..];
             StreamThreads.Yield();

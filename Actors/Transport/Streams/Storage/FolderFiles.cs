@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 namespace ActorUdp.Streams;
 
 /// <summary>A file that already has the name of a stream. It is accepted if its content is the same.</summary>
-internal sealed class ExistingFile(string path) : StreamTarget
+internal sealed class ExistingFile(Disk disk, string path) : StreamTarget
 {
     public static StreamRefusedException Refusal() =>
         new(StreamRefusal.NameExists, "the receiver already has another file with this name; files are never replaced");
@@ -15,7 +15,7 @@ internal sealed class ExistingFile(string path) : StreamTarget
         {
             if (file is not null)
             {
-                DiskSync.Flush(file);
+                disk.Flush(file);
                 DiskSync.DropCache(file);
             }
         }
@@ -26,8 +26,8 @@ internal sealed class ExistingFile(string path) : StreamTarget
 
     public override ValueTask CompleteAsync(ReadOnlyMemory<byte> sha256, CancellationToken cancellationToken)
     {
-        DiskSync.FlushFolder(Path.GetDirectoryName(path)!);
-        return ValueTask.CompletedTask;
+        disk.FlushFolder(Path.GetDirectoryName(path)!);
+        return new(disk.WhenDone(cancellationToken));
     }
 
     public override ValueTask DiscardAsync() => throw Refusal();
@@ -41,7 +41,7 @@ internal sealed class ExistingFile(string path) : StreamTarget
         const int WriteProtected = 19, SharingViolation = 32;
         try
         {
-            return File.OpenHandle(path, FileMode.Open, DiskSync.Access, FileShare.ReadWrite);
+            return disk.OpenForFlush(path, FileShare.ReadWrite);
         }
         catch (UnauthorizedAccessException) when (OperatingSystem.IsWindows())
         {
@@ -61,7 +61,7 @@ internal sealed class ExistingFile(string path) : StreamTarget
 /// <param name="idle">The other parts of the folder.</param>
 internal sealed class IncompleteFile(Part part, string finalPath, Action<SafeFileHandle> flushToDisk, IdleParts idle) : StreamTarget
 {
-    private readonly FileWriter _file = new(part.Path, FileMode.OpenOrCreate, part.IsPublic);
+    private readonly FileWriter _file = new(idle.Disk, part.Path, FileMode.OpenOrCreate, part.IsPublic);
     private bool _isStored;
 
     public override Stream? OpenStored()
@@ -80,6 +80,7 @@ internal sealed class IncompleteFile(Part part, string finalPath, Action<SafeFil
         await part.MakeRoomAsync(bytes.Length, cancellationToken).ConfigureAwait(true);
         _file.Write(bytes.Span);
         part.OnStored(bytes.Length);
+        await idle.Disk.WhenDone(cancellationToken).ConfigureAwait(true);
     }
 
     public override ValueTask CompleteAsync(ReadOnlyMemory<byte> sha256, CancellationToken cancellationToken)
@@ -88,12 +89,14 @@ internal sealed class IncompleteFile(Part part, string finalPath, Action<SafeFil
 
         // Windows can't move or delete open files.
         _file.Dispose();
-        if (!FileRename.TryRename(part.Path, finalPath))
+        if (!idle.Disk.TryRename(part.Path, finalPath))
             throw ExistingFile.Refusal();
         part.Discard();
         FlushName();
         _isStored = true;
-        return ValueTask.CompletedTask;
+
+        // The file has its name, so it is too late to cancel.
+        return new(idle.Disk.WhenDone(CancellationToken.None));
     }
 
     public override ValueTask DiscardAsync()
@@ -132,7 +135,7 @@ internal sealed class IncompleteFile(Part part, string finalPath, Action<SafeFil
     {
         try
         {
-            DiskSync.FlushFolder(Path.GetDirectoryName(finalPath)!);
+            idle.Disk.FlushFolder(Path.GetDirectoryName(finalPath)!);
         }
         catch
         {

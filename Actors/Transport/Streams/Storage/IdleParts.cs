@@ -10,7 +10,7 @@ internal sealed record PartRules(string Folder, bool AreFolders, TimeSpan Keep);
 /// The parts in a store's folder that no transfer uses. Removes those that are useless, and old ones whose space is needed. A
 /// transfer that needs no removal never waits for one. Thread-safe.
 /// </summary>
-internal sealed class IdleParts(PartRules rules, TimeProvider time, DiskRoom room)
+internal sealed class IdleParts(PartRules rules, TimeProvider time, Disk disk)
 {
     private const int BlockSize = 4_096;
 
@@ -26,7 +26,9 @@ internal sealed class IdleParts(PartRules rules, TimeProvider time, DiskRoom roo
     private readonly HashSet<string> _discarded = [];
     private DateTimeOffset _scanned = DateTimeOffset.MinValue;
 
-    public DiskRoom Room => room;
+    public Disk Disk => disk;
+
+    public DiskRoom Room => disk.Room;
 
     public TimeProvider Time => time;
 
@@ -44,22 +46,6 @@ internal sealed class IdleParts(PartRules rules, TimeProvider time, DiskRoom roo
         return new FileInfo(part) is { Exists: true } file ? file.Length : 0;
     }
 
-    /// <summary>Removes a part that the caller has taken.</summary>
-    /// <exception cref="IOException">Another process uses it, for example.</exception>
-    public static void Delete(string part)
-    {
-        if (AttributesOf(part) is not { } attributes)
-            return;
-        if (attributes.HasFlag(FileAttributes.Directory))
-            Directory.Delete(part, recursive: true);
-        else
-            File.OpenHandle(part, FileMode.Open, FileAccess.Read, FileShare.None, FileOptions.DeleteOnClose).Dispose();
-
-        // .NET ignores the errors of the second kind of removal.
-        if (AttributesOf(part) is not null)
-            throw new IOException($"{part} can't be removed.");
-    }
-
     /// <summary>Null if nothing has the path. <see cref="Path.Exists"/> also says that after an error of the disk.</summary>
     /// <exception cref="IOException">The disk doesn't tell.</exception>
     public static FileAttributes? AttributesOf(string path)
@@ -75,12 +61,12 @@ internal sealed class IdleParts(PartRules rules, TimeProvider time, DiskRoom roo
     }
 
     /// <summary>Removes a part that the caller has taken. If that fails, it is never continued.</summary>
-    /// <inheritdoc cref="Delete" path="/exception"/>
+    /// <inheritdoc cref="Disk.Delete" path="/exception"/>
     public void Discard(string part)
     {
         lock (_lock)
             _discarded.Add(part);
-        Delete(part);
+        disk.Delete(part);
         lock (_lock)
             _discarded.Remove(part);
     }
@@ -146,7 +132,7 @@ internal sealed class IdleParts(PartRules rules, TimeProvider time, DiskRoom roo
     {
         using var removing = _removing.EnterScope();
         Scan();
-        var sizes = Find(idle => !room.IsTaken(idle.Path))
+        var sizes = Find(idle => !Room.IsTaken(idle.Path))
             .OrderBy(idle => idle.Since)
             .Select(idle => (idle.Path, Size: TrySizeOf(idle.Path)))
             .ToArray();
@@ -197,7 +183,7 @@ internal sealed class IdleParts(PartRules rules, TimeProvider time, DiskRoom roo
             return;
         foreach (var found in folder.EnumerateFileSystemInfos(".*.part"))
         {
-            if (found is DirectoryInfo != rules.AreFolders || !FileName.IsPartial(found.Name) || room.IsTaken(found.FullName))
+            if (found is DirectoryInfo != rules.AreFolders || !FileName.IsPartial(found.Name) || Room.IsTaken(found.FullName))
                 continue;
 
             // The time of a folder doesn't tell when its files were written.
@@ -224,11 +210,11 @@ internal sealed class IdleParts(PartRules rules, TimeProvider time, DiskRoom roo
 
         // If a transfer uses the part, that one adds it again. If it can't be removed, the next scan does.
         Forget(part);
-        if (!room.TryTake(part))
+        if (!Room.TryTake(part))
             return false;
         try
         {
-            Delete(part);
+            disk.Delete(part);
             lock (_lock)
                 _discarded.Remove(part);
             return true;
@@ -240,7 +226,7 @@ internal sealed class IdleParts(PartRules rules, TimeProvider time, DiskRoom roo
         }
         finally
         {
-            room.Release(part);
+            Room.Release(part);
         }
     }
 

@@ -30,6 +30,8 @@ internal sealed class Part : IDisposable
 
     public string Path { get; }
 
+    public Disk Disk => _idle.Disk;
+
     /// <inheritdoc cref="StreamOffer.IsPublic"/>
     public bool IsPublic { get; }
 

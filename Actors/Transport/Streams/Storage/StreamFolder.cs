@@ -24,10 +24,11 @@ public sealed class StreamFolder : StreamStore
     {
     }
 
-    internal StreamFolder(string path, TimeProvider time, DiskRoom? room = null)
+    internal StreamFolder(string path, TimeProvider time, Disk? disk = null)
     {
         Path = DiskSync.CreateFolder(path);
-        Parts = new IdleParts(new PartRules(Path, AreFolders: false, _keepIncomplete), time, room ?? DiskRoom.OfProcess);
+        Parts = new IdleParts(new PartRules(Path, AreFolders: false, _keepIncomplete), time, disk ?? Disk.OfProcess);
+        Flush = Parts.Disk.Flush;
         Parts.RemoveUseless();
     }
 
@@ -35,13 +36,16 @@ public sealed class StreamFolder : StreamStore
     public string Path { get; }
 
     /// <summary>Makes the written content of a file durable. Specs replace it.</summary>
-    internal Action<SafeFileHandle> Flush { get; init; } = DiskSync.Flush;
+    internal Action<SafeFileHandle> Flush { get; init; }
 
     internal override IdleParts Parts { get; }
 
     /// <inheritdoc/>
     public override ValueTask<StreamTarget> OpenAsync(StreamOffer offer, CancellationToken cancellationToken) =>
         OpenAsync(offer, TransferWait.Unwatched, cancellationToken);
+
+    // The application creates the folder without a node.
+    internal override StreamStore On(Disk disk, TimeProvider time) => disk == Disk.OfProcess ? this : new StreamFolder(Path, time, disk);
 
     internal override async ValueTask<StreamTarget> OpenAsync(StreamOffer offer, TransferWait wait, CancellationToken cancellationToken)
     {
@@ -56,7 +60,8 @@ public sealed class StreamFolder : StreamStore
             Parts.RemoveAllOf(offer.Name);
 
             // With the same length, it is probably the same content: this node ended before it could confirm it. The hash decides.
-            return File.Exists(path) && new FileInfo(path).Length == offer.Length ? new ExistingFile(path) : throw ExistingFile.Refusal();
+            var mayBeSame = File.Exists(path) && new FileInfo(path).Length == offer.Length;
+            return mayBeSame ? new ExistingFile(Parts.Disk, path) : throw ExistingFile.Refusal();
         }
         var part = await Part.OpenAsync(Parts, offer.Name, offer, offer.Length ?? 0, wait, cancellationToken).ConfigureAwait(true);
         try
