@@ -139,7 +139,9 @@ internal sealed class InboundConnection
         set => _lanes.IsPaused = value;
     }
 
-    /// <summary>The lane of the last polled message returns no more while a condition holds. Flow control stops the peer.</summary>
+    /// <summary>
+    /// The lane of the last polled message returns no more while a condition holds. Flow control stops the peer.
+    /// </summary>
     public void HoldLast(Func<bool> isHeld) => _lanes.HoldLast(isHeld);
 
     /// <summary>Its part of the node's budget. Whoever discards the connection closes it. Any thread.</summary>
