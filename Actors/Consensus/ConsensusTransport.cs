@@ -10,8 +10,9 @@ namespace ActorUdp.Consensus;
 /// system. Thread-safe.
 /// </summary>
 /// <remarks>
-/// All calls follow one convention. What the network, a peer or a disk causes is a result. A call that waits takes a token, and throws
-/// <see cref="OperationCanceledException"/> if that is cancelled. An invalid argument causes an <see cref="ArgumentException"/>.
+/// All calls follow one convention. What the network, a peer or a disk causes is a result. A call that waits takes a token, and
+/// throws <see cref="OperationCanceledException"/> if that is cancelled. An invalid argument causes an
+/// <see cref="ArgumentException"/>.
 /// </remarks>
 public sealed class ConsensusTransport : IAsyncDisposable
 {
@@ -39,7 +40,9 @@ public sealed class ConsensusTransport : IAsyncDisposable
     public ConsensusTransport(ActorSystem system, IConsensusHandler handler, ConsensusOptions? options = null)
         : this(system, options ?? new()) => Start(handler);
 
-    /// <summary>For an engine that needs the transport in its constructor. It receives nothing until <see cref="Start"/>.</summary>
+    /// <summary>
+    /// For an engine that needs the transport in its constructor. It receives nothing until <see cref="Start"/>.
+    /// </summary>
     internal ConsensusTransport(ActorSystem system, ConsensusOptions options)
     {
         ArgumentNullException.ThrowIfNull(system);
@@ -99,8 +102,8 @@ public sealed class ConsensusTransport : IAsyncDisposable
         where TContent : IMessageContent, allows ref struct => Count(TrySend(header, content));
 
     /// <summary>
-    /// Like <see cref="Send(in MessageHeader, ReadOnlySpan{byte})"/>, but waits while the queue is full. Await each call before the
-    /// next one if their order matters.
+    /// Like <see cref="Send(in MessageHeader, ReadOnlySpan{byte})"/>, but waits while the queue is full. Await each call before
+    /// the next one if their order matters.
     /// </summary>
     /// <param name="header">Where the message comes from and goes to.</param>
     /// <param name="payload">The message. It must not change until the task completes.</param>
@@ -174,8 +177,8 @@ public sealed class ConsensusTransport : IAsyncDisposable
 
     /// <summary>
     /// Sends a snapshot that consists of files, and waits until the receiving engine has processed it. A newer snapshot for the same replica
-    /// replaces it. If a process ends meanwhile, a later call with the unchanged files continues where this one ended. The snapshot
-    /// waits for a slot (<see cref="ConsensusOptions.MaximumSnapshots"/>), and follows its replica to a new address.
+    /// replaces it. If a process ends meanwhile, a later call with the unchanged files continues where this one ended. The
+    /// snapshot waits for a slot (<see cref="ConsensusOptions.MaximumSnapshots"/>), and follows its replica to a new address.
     /// </summary>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="files">
@@ -233,7 +236,8 @@ public sealed class ConsensusTransport : IAsyncDisposable
 
     /// <summary>
     /// Sends the rest of a stream as a snapshot, and waits until the receiving engine has processed it. That reads it with
-    /// <see cref="ReceivedSnapshot.OpenRead"/>. Once reading has begun, only a seekable stream can follow its replica to a new address.
+    /// <see cref="ReceivedSnapshot.OpenRead"/>. Once reading has begun, only a seekable stream can follow its replica to a new
+    /// address.
     /// </summary>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="content">The content. The caller disposes it after the task has completed.</param>
@@ -281,7 +285,8 @@ public sealed class ConsensusTransport : IAsyncDisposable
         var services = _core.Services;
         _handler = handler;
         var disk = _options.Disk ?? services.Environment.Disk;
-        var store = new SnapshotStore(_options, handler, services.Environment.Time, disk) { Processed = _counters.OnSnapshotReceived };
+        var store =
+            new SnapshotStore(_options, handler, services.Environment.Time, disk) { Processed = _counters.OnSnapshotReceived };
         var receiver = Udp.ReceiveStreams(store, _options.SnapshotRecipient);
         _receiver = receiver;
         store.Cancel = offer => receiver.Cancel(offer, "a newer snapshot replaces it");

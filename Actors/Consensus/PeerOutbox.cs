@@ -155,7 +155,9 @@ internal sealed class PeerOutbox
         RaiseRoom();
     }
 
-    /// <summary>No replica is at this address any more. Messages that wait are still sent, and then the peer is forgotten.</summary>
+    /// <summary>
+    /// No replica is at this address any more. Messages that wait are still sent, and then the peer is forgotten.
+    /// </summary>
     public void Close()
     {
         foreach (var queue in _queues)

@@ -166,7 +166,8 @@ public sealed class ReplicaRegistry
                 Remove(shard, IsForgotten);
         }
 
-        bool IsForgotten(Entry entry) => entry.LearnedFrom is not null && entry.Peer.HeardAt < since && !_watches.ContainsKey(entry.Id);
+        bool IsForgotten(Entry entry) =>
+            entry.LearnedFrom is not null && entry.Peer.HeardAt < since && !_watches.ContainsKey(entry.Id);
     }
 
     internal void Clear()

@@ -1,6 +1,8 @@
 namespace ActorUdp.Consensus;
 
-/// <summary>Tells when a replica leaves its address. Until it is disposed, a learned address isn't forgotten. Thread-safe.</summary>
+/// <summary>
+/// Tells when a replica leaves its address. Until it is disposed, a learned address isn't forgotten. Thread-safe.
+/// </summary>
 /// <param name="replica">The replica.</param>
 /// <param name="peer">Its peer now.</param>
 /// <param name="onDisposed">Removes it from the registry.</param>

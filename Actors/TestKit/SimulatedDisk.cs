@@ -3,8 +3,8 @@ using ActorUdp.TestKit.Disks;
 namespace ActorUdp.TestKit;
 
 /// <summary>
-/// The disk of a node, on which ActorUdp stores the streams and snapshots that the node receives. It outlives restarts. Its files are
-/// real, so the application reads them as usual. Faults don't affect what the application writes itself. Thread-safe.
+/// The disk of a node, on which ActorUdp stores the streams and snapshots that the node receives. It outlives restarts. Its files
+/// are real, so the application reads them as usual. Faults don't affect what the application writes itself. Thread-safe.
 /// </summary>
 public sealed class SimulatedDisk
 {
@@ -15,7 +15,9 @@ public sealed class SimulatedDisk
     {
     }
 
-    /// <summary>An empty folder for the node's files, which is deleted with the network. The faults also apply in other folders.</summary>
+    /// <summary>
+    /// An empty folder for the node's files, which is deleted with the network. The faults also apply in other folders.
+    /// </summary>
     public string Folder => _folder.Value.FullName;
 
     /// <summary>How fast the disk writes. Null: writes take no time.</summary>
@@ -23,7 +25,7 @@ public sealed class SimulatedDisk
     public long? BytesPerSecond
     {
         get;
-        set => field = value <= 0 ? throw new ArgumentOutOfRangeException(nameof(value), value, "The rate must be positive.") : value;
+        set => field = value <= 0 ? throw new ArgumentOutOfRangeException(nameof(value), value, "It must be positive.") : value;
     }
 
     /// <summary>How long the flush of a file or a folder takes.</summary>
@@ -47,8 +49,8 @@ public sealed class SimulatedDisk
     }
 
     /// <summary>
-    /// Whether a crash of the node is a loss of power: content, new files and renames that weren't flushed are undone. By default,
-    /// only the process ends, and the system still writes its data.
+    /// Whether a crash of the node is a loss of power: content, new files and renames that weren't flushed are undone. By
+    /// default, only the process ends, and the system still writes its data.
     /// </summary>
     public bool LosesUnflushed { get; set; }
 

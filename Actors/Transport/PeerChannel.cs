@@ -62,7 +62,9 @@ public sealed class PeerChannel
     /// <summary>Whether messages carry the trace context of the application. Streams and consensus engines have none.</summary>
     internal bool IsTraced { get; init; }
 
-    /// <summary>Says for how long the peer is wanted. Null: for ever, because the application may use the channel again.</summary>
+    /// <summary>
+    /// Says for how long the peer is wanted. Null: for ever, because the application may use the channel again.
+    /// </summary>
     internal LinkHold? Hold { get; init; }
 
     /// <summary>Why the peer is unavailable; null if it is connected, or nothing is known yet.</summary>

@@ -305,19 +305,22 @@ public sealed class UdpTransport : IExtension
 
     /// <summary>Waits until a peer has acknowledged all accepted messages.</summary>
     /// <param name="address">The peer.</param>
-    /// <param name="timeout">The longest wait.</param>
     /// <param name="cancellationToken">Cancels the wait. The messages are still sent.</param>
-    /// <returns>False after the timeout, or if messages were given up.</returns>
+    /// <returns>False if messages were given up.</returns>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task<bool> FlushAsync(PeerAddress address, TimeSpan timeout, CancellationToken cancellationToken = default)
+    public Task<bool> FlushAsync(PeerAddress address, CancellationToken cancellationToken = default) =>
+        _core.Outbound.Find(address)?.Waits.WhenDrained().WaitAsync(cancellationToken) ?? Task.FromResult(true);
+
+    /// <summary>Waits until a peer has acknowledged all accepted messages, for a limited time on the node's clock.</summary>
+    /// <param name="address">The peer.</param>
+    /// <param name="timeout">The longest wait.</param>
+    /// <returns>False after the timeout, or if messages were given up.</returns>
+    public async Task<bool> FlushAsync(PeerAddress address, TimeSpan timeout)
     {
-        if (_core.Outbound.Find(address) is not { } link)
-            return true;
         try
         {
             var limit = Durations.ForTimer(timeout);
-            var time = _core.Services.Environment.Time;
-            return await link.Waits.WhenDrained().WaitAsync(limit, time, cancellationToken).ConfigureAwait(false);
+            return await FlushAsync(address).WaitAsync(limit, _core.Services.Environment.Time).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
@@ -327,10 +330,8 @@ public sealed class UdpTransport : IExtension
 
     /// <summary>Sends all accepted messages, closes the connection and removes the peer. A later send connects again.</summary>
     /// <param name="address">The peer.</param>
-    /// <param name="cancellationToken">Cancels the wait. The connection still closes.</param>
     /// <returns>A task that completes when the peer is removed, after <c>shutdown-flush-timeout</c> at the latest.</returns>
-    public Task DisconnectAsync(PeerAddress address, CancellationToken cancellationToken = default) =>
-        _core.Outbound.Find(address)?.Close(CloseReason.Requested).WaitAsync(cancellationToken) ?? Task.CompletedTask;
+    public Task DisconnectAsync(PeerAddress address) => _core.Outbound.Find(address)?.Close(CloseReason.Requested) ?? Task.CompletedTask;
 
     /// <summary>The peers that this node sends to.</summary>
     public IReadOnlyList<PeerStatus> Peers() =>

@@ -1,6 +1,8 @@
 namespace ActorUdp.Specs.Consensus;
 
-/// <summary>What the metrics count of an engine. They are those of the whole process, so each spec has its own names for nodes.</summary>
+/// <summary>
+/// What the metrics count of an engine. They are those of the whole process, so each spec has its own names for nodes.
+/// </summary>
 public sealed class MetricsSpec : IAsyncLifetime
 {
     private readonly SimulatedEngines _engines = new();
@@ -19,7 +21,8 @@ public sealed class MetricsSpec : IAsyncLifetime
     {
         Engine a = _engines.Start("counting"), b = _engines.Start("counted");
         a.Transport.Replicas.Add(1, 2, b.Address);
-        OutgoingMessage[] messages = [.. Enumerable.Repeat(new OutgoingMessage(new(1, 1, 2, TrafficClass.Heartbeat), new byte[1]), 200)];
+        OutgoingMessage[] messages =
+            [.. Enumerable.Repeat(new OutgoingMessage(new(1, 1, 2, TrafficClass.Heartbeat), new byte[1]), 200)];
         await _engines.Network.AtOnce(() => a.Transport.SendBatch(messages));
         await _engines.Pass(1);
         Assert.Equal(200, _metrics.Read("actorudp.message.sent", a.Address));
@@ -43,7 +46,8 @@ public sealed class MetricsSpec : IAsyncLifetime
         a.Transport.Replicas.Add(1, 2, b.Address);
         _engines.Network.Isolate("flooded");
 
-        await _engines.Network.AtOnce(() => Assert.All(new int[1_000], _ => Assert.Equal(MessageResult.Accepted, a.Send(2, new byte[1_000]))));
+        await _engines.Network.AtOnce(() =>
+            Assert.All(new int[1_000], _ => Assert.Equal(MessageResult.Accepted, a.Send(2, new byte[1_000]))));
         await _engines.Pass(40);
 
         Assert.InRange(_metrics.Read("actorudp.message.undelivered", a.Address, "no_answer"), 1, 999);

@@ -26,7 +26,8 @@ public sealed class MovesSpec : IAsyncLifetime
         await _engines.Network.AtOnce(() => Place(2, moved));
         await _engines.Network.Until(() => toMoved.IsCompleted, TimeSpan.FromMilliseconds(100));
 
-        Assert.All([.. await toHealthy, .. await toMoved], (SnapshotResult result) => Assert.Equal(SnapshotStatus.Delivered, result.Status));
+        Assert.All([.. await toHealthy, .. await toMoved], (SnapshotResult result) =>
+            Assert.Equal(SnapshotStatus.Delivered, result.Status));
         Assert.Equal((Shards, Shards), (healthy.Snapshots.Count, moved.Snapshots.Count));
 
         void Place(ulong replica, Engine node)
@@ -63,7 +64,7 @@ public sealed class MovesSpec : IAsyncLifetime
     [Theory]
     [InlineData(true, SnapshotStatus.Delivered)]
     [InlineData(false, SnapshotStatus.ContentFailed)]
-    public async Task A_begun_snapshot_only_follows_if_it_can_be_read_twice_and_leaves_nothing_behind(bool canSeek, SnapshotStatus status)
+    public async Task A_begun_snapshot_only_follows_if_it_can_be_read_twice(bool canSeek, SnapshotStatus status)
     {
         Engine a = _engines.Start("a"), old = _engines.StartWithDisk("old"), moved = _engines.StartWithDisk("moved");
         a.Transport.Replicas.Add(1, 2, old.Address);

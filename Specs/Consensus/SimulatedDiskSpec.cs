@@ -34,7 +34,8 @@ public sealed class SimulatedDiskSpec : IAsyncLifetime
             var path = Path.Combine(engines.Network.DiskOf("a").Folder, "state");
             await File.WriteAllBytesAsync(path, Noise(MiB / 2));
             await using var file = File.OpenRead(path);
-            Assert.Equal(SnapshotStatus.Delivered, (await engines.Call("a", () => a.Transport.SendSnapshotAsync(_snapshot, file))).Status);
+            Assert.Equal(
+                SnapshotStatus.Delivered, (await engines.Call("a", () => a.Transport.SendSnapshotAsync(_snapshot, file))).Status);
             return engines.Network.Elapsed;
         }
     }

@@ -275,7 +275,8 @@ public sealed class SnapshotSpec : IDisposable
 
         await cancellation.CancelAsync();
 
-        Assert.Equal(cancellation.Token, (await Assert.ThrowsAnyAsync<OperationCanceledException>(() => sending)).CancellationToken);
+        Assert.Equal(
+            cancellation.Token, (await Assert.ThrowsAnyAsync<OperationCanceledException>(() => sending)).CancellationToken);
         await NothingIsLeft();
     }
 

@@ -170,7 +170,8 @@ public sealed class SnapshotStoreSpec : IDisposable
         return new StreamOffer(Guid.NewGuid(), new PeerAddress("sender", 1), "snapshot", files.Sum(file => file.Length), metadata);
     }
 
-    private SnapshotStore NewStore(string folder) => new(new ConsensusOptions { SnapshotFolder = folder }, _replica, TimeProvider.System, Disk.OfProcess);
+    private SnapshotStore NewStore(string folder) =>
+        new(new ConsensusOptions { SnapshotFolder = folder }, _replica, TimeProvider.System, Disk.OfProcess);
 
     private string FolderOf(StreamOffer offer) => Directory.CreateDirectory(_folder[$".1-2.{offer.ContentId:N}.part"]).FullName;
 

@@ -138,8 +138,9 @@ public sealed class WaitingSpec : IAsyncLifetime
         Task[] waits =
         [
             await _engines.Begin("a", () => a.Transport.WaitUntilReachableAsync(1, 2, cancellation.Token)),
-            await _engines.Begin("a", () => a.Transport.Udp.FlushAsync(missing, TimeSpan.FromHours(1), cancellation.Token)),
-            await _engines.Begin("a", () => a.Transport.SendSnapshotAsync(new(2, 1, 2, 1, 1), Stream.Null, null, cancellation.Token)),
+            await _engines.Begin("a", () => a.Transport.Udp.FlushAsync(missing, cancellation.Token)),
+            await _engines.Begin("a", () =>
+                a.Transport.SendSnapshotAsync(new(2, 1, 2, 1, 1), Stream.Null, null, cancellation.Token)),
         ];
 
         await _engines.Network.AtOnce(cancellation.Cancel);
@@ -154,7 +155,8 @@ public sealed class WaitingSpec : IAsyncLifetime
     {
         var (a, b) = _engines.StartPair();
 
-        var result = await a.Transport.Udp.SendStreamAsync(b.Address, "x", new FileInfo(Path.Combine(_engines.Network.DiskOf("a").Folder, "x")));
+        var result = await a.Transport.Udp.SendStreamAsync(
+            b.Address, "x", new FileInfo(Path.Combine(_engines.Network.DiskOf("a").Folder, "x")));
 
         Assert.Equal(StreamStatus.ContentFailed, result.Status);
     }

@@ -3,7 +3,9 @@ using StreamContent = ActorUdp.Streams.StreamContent;
 
 namespace ActorUdp.Consensus;
 
-/// <summary>The content of a snapshot to send, for each address that its replica gets meanwhile. Used by one caller at a time.</summary>
+/// <summary>
+/// The content of a snapshot to send, for each address that its replica gets meanwhile. Used by one caller at a time.
+/// </summary>
 internal sealed class SnapshotContent : IDisposable
 {
     private const string SingleFile = "snapshot";
@@ -33,7 +35,8 @@ internal sealed class SnapshotContent : IDisposable
         var metadata = hasList
             ? SnapshotFormat.WriteForList(snapshot, source.Entries, list.Length)
             : SnapshotFormat.Write(snapshot, source.Entries);
-        var options = new StreamOptions { Metadata = metadata, ContentId = source.IdWith(metadata, list), IsPublic = source.IsPublic };
+        var options =
+            new StreamOptions { Metadata = metadata, ContentId = source.IdWith(metadata, list), IsPublic = source.IsPublic };
         var files = source.Open(list);
         return new(options, () => new ReaderContent(files)) { Owned = files };
     }

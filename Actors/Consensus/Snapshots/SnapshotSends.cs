@@ -10,7 +10,8 @@ internal sealed class SnapshotSends : IDisposable
     // The outcome that is no status.
     private const string Cancelled = nameof(Cancelled);
 
-    private static readonly SnapshotResult _superseded = new(SnapshotStatus.Superseded, "a newer snapshot is being sent to the replica");
+    private static readonly SnapshotResult _superseded =
+        new(SnapshotStatus.Superseded, "a newer snapshot is being sent to the replica");
     private static readonly SnapshotResult _closedResult = new(SnapshotStatus.Closed, "the transport was disposed");
 
     private readonly Lock _lock = new();
@@ -118,7 +119,10 @@ internal sealed class SnapshotSends : IDisposable
             if (_jobs.TryGetValue(job.Replica, out var earlier) && !earlier.Token.IsCancellationRequested)
             {
                 if (!job.Snapshot.IsNewerThan(earlier.Snapshot))
-                    return new(SnapshotStatus.Superseded, $"snapshot {earlier.Snapshot.Index} is already being sent to the replica");
+                {
+                    var text = $"snapshot {earlier.Snapshot.Index} is already being sent to the replica";
+                    return new(SnapshotStatus.Superseded, text);
+                }
                 earlier.Cancellation.Cancel();
             }
             _jobs[job.Replica] = job;

@@ -1,10 +1,13 @@
 namespace ActorUdp.Consensus;
 
 /// <summary>
-/// Decides which snapshots this node sends now. <b>A peer never waits for the snapshots of another.</b> It may always use its equal
-/// share of the slots, and more while slots are free. The snapshots of one peer begin in the order of their requests. Thread-safe.
+/// Decides which snapshots this node sends now. <b>A peer never waits for the snapshots of another.</b> It may always use its
+/// equal share of the slots, and more while slots are free. The snapshots of one peer begin in the order of their requests.
+/// Thread-safe.
 /// </summary>
-/// <remarks>A running transfer can't give its slot back without losing its work. So the total may exceed the limit until it ends.</remarks>
+/// <remarks>
+/// A running transfer can't give its slot back without losing its work. So the total may exceed the limit until it ends.
+/// </remarks>
 /// <param name="maximum">The number of slots.</param>
 internal sealed class SnapshotSlots(int maximum)
 {

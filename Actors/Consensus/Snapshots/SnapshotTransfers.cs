@@ -3,7 +3,9 @@ using ActorUdp.Streams;
 
 namespace ActorUdp.Consensus;
 
-/// <summary>Brings snapshots to their replicas, wherever those move. Its calls run on the <see cref="StreamThreads"/>. Thread-safe.</summary>
+/// <summary>
+/// Brings snapshots to their replicas, wherever those move. Its calls run on the <see cref="StreamThreads"/>. Thread-safe.
+/// </summary>
 internal sealed class SnapshotTransfers(UdpTransport udp, ReplicaRegistry replicas, ConsensusOptions options)
 {
     private static readonly TimeSpan _busyDelay = TimeSpan.FromSeconds(1);
@@ -23,7 +25,10 @@ internal sealed class SnapshotTransfers(UdpTransport udp, ReplicaRegistry replic
             // Closing the transport also removes its replicas.
             cancellationToken.ThrowIfCancellationRequested();
             if (watch is null)
-                return new(SnapshotStatus.UnknownReplica, $"the address of replica {snapshot.To} of shard {snapshot.Shard} is not known");
+            {
+                var text = $"the address of replica {snapshot.To} of shard {snapshot.Shard} is not known";
+                return new(SnapshotStatus.UnknownReplica, text);
+            }
             using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             var sending = SendToAsync(watch.Peer.Peer, name, content, stream, attempt.Token);
             await Task.WhenAny(sending, watch.Left).ConfigureAwait(true);

@@ -1,8 +1,9 @@
 namespace ActorUdp.TestKit.Disks;
 
 /// <summary>
-/// Knows the files and folders that were created on a disk, and from when on their content and their names are durable. Content needs
-/// a flush of its file, and a name needs one of its folder. Files only grow, and a removal is durable at once. Used in turns.
+/// Knows the files and folders that were created on a disk, and from when on their content and their names are durable. Content
+/// needs a flush of its file, and a name needs one of its folder. Files only grow, and a removal is durable at once. Used in
+/// turns.
 /// </summary>
 internal sealed class DiskJournal
 {
@@ -28,7 +29,8 @@ internal sealed class DiskJournal
             _entries.Remove(known);
     }
 
-    public void OnFileFlushed(string path, long length, DateTimeOffset end) => _entries.GetValueOrDefault(path)?.Lengths.Add((end, length));
+    public void OnFileFlushed(string path, long length, DateTimeOffset end) =>
+        _entries.GetValueOrDefault(path)?.Lengths.Add((end, length));
 
     public void OnFolderFlushed(string folder, DateTimeOffset end)
     {

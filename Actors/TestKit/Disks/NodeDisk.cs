@@ -5,8 +5,8 @@ using Microsoft.Win32.SafeHandles;
 namespace ActorUdp.TestKit.Disks;
 
 /// <summary>
-/// A <see cref="SimulatedDisk"/> as one incarnation of its node uses it. Calls change the real files at once, but take virtual time one
-/// after another, and only the <see cref="DiskJournal"/> learns of flushes. Used in the node's turns.
+/// A <see cref="SimulatedDisk"/> as one incarnation of its node uses it. Calls change the real files at once, but take virtual
+/// time one after another, and only the <see cref="DiskJournal"/> learns of flushes. Used in the node's turns.
 /// </summary>
 internal sealed class NodeDisk(SimulatedDisk disk, TimeProvider clock) : Disk(new(_ => SpaceOf(disk), _ => nameof(SimulatedDisk)))
 {
@@ -126,7 +126,7 @@ internal sealed class NodeDisk(SimulatedDisk disk, TimeProvider clock) : Disk(ne
     }
 
     private string PathOf(SafeFileHandle file) =>
-        _paths.TryGetValue(file, out var path) ? path : throw new InvalidOperationException("The file wasn't opened on this disk.");
+        _paths.TryGetValue(file, out var path) ? path : throw new InvalidOperationException("The file is of another disk.");
 
     /// <returns>When the flush ends.</returns>
     private DateTimeOffset BeginFlush()

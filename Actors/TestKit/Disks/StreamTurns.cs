@@ -4,7 +4,9 @@ using ActorUdp.TestKit.Time;
 
 namespace ActorUdp.TestKit.Disks;
 
-/// <summary>Runs the work of a node's streams in its turns, in place of real threads. It waits while the node is paused.</summary>
+/// <summary>
+/// Runs the work of a node's streams in its turns, in place of real threads. It waits while the node is paused.
+/// </summary>
 internal sealed class StreamTurns(VirtualTime time, ActorSystem system) : StreamThreads
 {
     /// <summary>Null while the node starts.</summary>

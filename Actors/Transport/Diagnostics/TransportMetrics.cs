@@ -84,7 +84,8 @@ internal static class TransportMetrics
         Amount(
             "actorudp.stream.waiting", "{stream}", "Streams and snapshots that wait for their turn.", "actorudp.stream.wait",
             node => By<StreamWaitReason>(node.Counters.WaitingStreams.Of));
-        Counter("actorudp.consensus.refused", "{message}", "Messages of consensus engines that weren't accepted.", ErrorType, node =>
+        Counter(
+            "actorudp.consensus.refused", "{message}", "Messages of consensus engines that weren't accepted.", ErrorType, node =>
             By(node.Counters.Consensus.Refusals));
         Counter("actorudp.snapshot.sent", "{snapshot}", "Snapshots whose sending has ended.", "actorudp.snapshot.outcome", node =>
             By(node.Counters.Consensus.Snapshots));

@@ -83,7 +83,7 @@ internal sealed class StreamSend : IAsyncDisposable
                 {
                     // Content can come slowly. Answers are processed meanwhile.
                     var inbox = news.WaitAsync(cancellationToken);
-                    Task next = _reading is null ? inbox : Task.WhenAny(_reading, inbox);
+                    var next = _reading is null ? inbox : Task.WhenAny(_reading, inbox);
                     await next.ConfigureAwait(true);
                 }
             }

@@ -44,7 +44,8 @@ internal sealed class StreamSender
             throw new ArgumentException($"The {nameof(StreamOptions.GiveUpTimeout)} of the stream is {timeout}; allowed is up to {_longestTimeout}.");
         var id = NewId();
         using var hold = new LinkHold();
-        var channel = new PeerChannel(_node, _links, peer, ChannelKind.Bulk, options.Recipient, Envelope.StreamReplies) { Hold = hold };
+        var channel =
+            new PeerChannel(_node, _links, peer, ChannelKind.Bulk, options.Recipient, Envelope.StreamReplies) { Hold = hold };
         StreamContent content;
         try
         {

@@ -48,7 +48,9 @@ internal class StreamThreads : SynchronizationContext
     /// <summary>Cancels a token at once. Its callbacks belong to the application, so the caller doesn't wait for them.</summary>
     public virtual Task CancelAsync(CancellationTokenSource source) => source.CancelAsync();
 
-    /// <summary>Reads from a stream on these threads. For a regular file, .NET would only block a thread of its pool instead.</summary>
+    /// <summary>
+    /// Reads from a stream on these threads. For a regular file, .NET would only block a thread of its pool instead.
+    /// </summary>
     public static ValueTask<int> ReadAsync(Stream stream, Memory<byte> target, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();

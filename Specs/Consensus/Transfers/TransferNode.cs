@@ -123,7 +123,8 @@ internal sealed class TransferNode : IAsyncDisposable
             Passing($"{snapshot.Shard}", Mischief.AcceptingBlocks);
             return true;
         };
-        _streams = Udp.ReceiveStreams(new WatchedFolder(new StreamFolder(Inbox, _time, new(_room)), (name, place) => Passing(name, place)));
+        _streams = Udp.ReceiveStreams(new WatchedFolder(new StreamFolder(Inbox, _time, new(_room)), (name, place) =>
+            Passing(name, place)));
     }
 
     private sealed class LogReader(ConcurrentQueue<LogEvent> lines) : UntypedActor

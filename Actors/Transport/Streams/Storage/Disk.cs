@@ -3,7 +3,8 @@ using Microsoft.Win32.SafeHandles;
 namespace ActorUdp.Streams;
 
 /// <summary>
-/// All calls with which the stores of this library change a disk. The TestKit derives a disk with faults. Thread-safe. Calls may block.
+/// All calls with which the stores of this library change a disk. The TestKit derives a disk with faults. Thread-safe. Calls may
+/// block.
 /// </summary>
 /// <param name="room">The space on the disk.</param>
 internal class Disk(DiskRoom room)
@@ -12,16 +13,20 @@ internal class Disk(DiskRoom room)
 
     public DiskRoom Room => room;
 
-    /// <summary>Completes when the earlier calls have ended. Await it before a success is reported: a simulated call can't block.</summary>
+    /// <summary>
+    /// Completes when the earlier calls have ended. Await it before a success is reported: a simulated call can't block.
+    /// </summary>
     public virtual Task WhenDone(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc cref="Readers.OpenFile"/>
     public virtual SafeFileHandle OpenFile(string path, FileMode mode, bool isPublic) => Readers.OpenFile(path, mode, isPublic);
 
     /// <summary>Opens an existing file only for <see cref="Flush"/>.</summary>
-    public virtual SafeFileHandle OpenForFlush(string path, FileShare share) => File.OpenHandle(path, FileMode.Open, DiskSync.Access, share);
+    public virtual SafeFileHandle OpenForFlush(string path, FileShare share) =>
+        File.OpenHandle(path, FileMode.Open, DiskSync.Access, share);
 
-    public virtual void Write(SafeFileHandle file, ReadOnlySpan<byte> bytes, long offset) => RandomAccess.Write(file, bytes, offset);
+    public virtual void Write(SafeFileHandle file, ReadOnlySpan<byte> bytes, long offset) =>
+        RandomAccess.Write(file, bytes, offset);
 
     /// <inheritdoc cref="DiskSync.Flush"/>
     public virtual void Flush(SafeFileHandle file) => DiskSync.Flush(file);

@@ -45,7 +45,8 @@ public sealed class StreamFolder : StreamStore
         OpenAsync(offer, TransferWait.Unwatched, cancellationToken);
 
     // The application creates the folder without a node.
-    internal override StreamStore On(Disk disk, TimeProvider time) => disk == Disk.OfProcess ? this : new StreamFolder(Path, time, disk);
+    internal override StreamStore On(Disk disk, TimeProvider time) =>
+        disk == Disk.OfProcess ? this : new StreamFolder(Path, time, disk);
 
     internal override async ValueTask<StreamTarget> OpenAsync(StreamOffer offer, TransferWait wait, CancellationToken cancellationToken)
     {
