@@ -14,7 +14,7 @@ namespace ActorUdp.Hosting;
 /// </summary>
 public static class ActorUdpHostingExtensions
 {
-    /// <summary>The name of the health check that <c>WithActorUdp</c> adds.</summary>
+    /// <summary>The name of the health check that <c>WithActorUdp</c> and <c>AddConsensus</c> add.</summary>
     public const string HealthCheck = "actor-udp";
 
     /// <summary>The provider that <c>WithActorUdp</c> selects.</summary>
@@ -72,6 +72,15 @@ public static class ActorUdpHostingExtensions
     internal static void Apply(AkkaConfigurationBuilder builder, ActorUdpOptions options)
     {
         var settings = new SettingsSection(options.Configuration, options);
+        Apply(builder, settings);
+        TlsHosting.Add(builder, options, settings);
+        if (options.Settings is { } change)
+            Prepend(builder, change(settings.Settings));
+    }
+
+    /// <summary>Adds the settings of a section, and logs its warnings at the start.</summary>
+    internal static void Apply(AkkaConfigurationBuilder builder, SettingsSection settings)
+    {
         UdpSettings.ThrowIfAny(settings.Problems);
         Prepend(builder, settings.Settings);
         if (settings.Warnings.Count > 0)
@@ -82,9 +91,6 @@ public static class ActorUdpHostingExtensions
                     TransportLog.Of(system).Warning("{Problem}", warning);
             });
         }
-        TlsHosting.Add(builder, options, settings);
-        if (options.Settings is { } change)
-            Prepend(builder, change(settings.Settings));
     }
 
     private static void Prepend(AkkaConfigurationBuilder builder, UdpSettings settings) =>

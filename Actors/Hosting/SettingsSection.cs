@@ -14,7 +14,8 @@ internal sealed class SettingsSection
 
     /// <param name="section">The section. It may be absent.</param>
     /// <param name="options">Values from code, which replace those of the section.</param>
-    public SettingsSection(IConfigurationSection? section, ActorUdpOptions? options = null)
+    /// <param name="hasRemoting">False for a node that only has channels. It has its own address, and other defaults.</param>
+    public SettingsSection(IConfigurationSection? section, ActorUdpOptions? options = null, bool hasRemoting = true)
     {
         _section = section;
         _binder = new(section?.Path ?? nameof(ActorUdp), section?.AsEnumerable(makePathsRelative: true) ?? []);
@@ -24,11 +25,12 @@ internal sealed class SettingsSection
 
         // Remoting has the address. Users look for it here.
         const string OfRemoting = "is not allowed, because ActorUdp uses the address of WithRemoting. Remove the setting.";
-        foreach (var path in OwnSection.AddressKeys.Select(name => _binder.PathOf(SettingKeys.Named(name))).OfType<string>())
+        var address = OwnSection.AddressKeys.Select(name => _binder.PathOf(SettingKeys.Named(name))).OfType<string>();
+        foreach (var path in hasRemoting ? address : [])
             problems.Add(Error(path, ItemAt(path).Value, OfRemoting));
         foreach (var (key, value) in options?.Values ?? [])
             _binder.Override(key, $"{nameof(ActorUdpOptions)}.{key.Property.Name}", value);
-        Settings = _binder.Read(RemoteDefaults.Settings.AsDefaults(), problems);
+        Settings = _binder.Read(hasRemoting ? RemoteDefaults.Settings.AsDefaults() : new(), problems);
         Problems = problems;
     }
 
