@@ -60,6 +60,8 @@ internal sealed class NodeStatus(ActorSystem system)
             json.WritePropertyName("statistics");
             StatisticsJson.Write(json, report, problems);
         }
+        if (transport?.Counters.Consensus is { IsUsed: true } consensus)
+            Write(json, consensus);
         var rows = Rows(transport);
         json.WriteNumber("peerCount", rows.Length);
         json.WriteNumber("connected", rows.Count(row => row.State == "connected"));
@@ -97,6 +99,23 @@ internal sealed class NodeStatus(ActorSystem system)
         json.WriteBooleanValue(member.IsSelf);
         json.WriteBooleanValue(member.IsUnreachable);
         json.WriteEndArray();
+    }
+
+    private static void Write(Utf8JsonWriter json, ConsensusCounters counters)
+    {
+        json.WriteStartObject("consensus");
+        WriteCounts("messages", [("Sent", counters.Sent), ("Received", counters.Received)]);
+        WriteCounts("refusals", counters.Refusals.Read());
+        WriteCounts("snapshots", [.. counters.Snapshots.Read(), ("Received", counters.SnapshotsReceived)]);
+        json.WriteEndObject();
+
+        void WriteCounts(string table, IEnumerable<(string Name, long Count)> counts)
+        {
+            json.WriteStartObject(table);
+            foreach (var (name, count) in counts)
+                json.WriteNumber(name, count);
+            json.WriteEndObject();
+        }
     }
 
     private static void WriteRows(Utf8JsonWriter json, IEnumerable<Row> rows)

@@ -500,6 +500,19 @@ function renderStatistics() {
   setText(byId('largest'), largest ? `largest: ${largest[0]} to ${largest[1]}, ${bytes(largest[2]).join(' ')}` : '');
 }
 
+function renderConsensus() {
+  const { consensus } = status;
+  byId('consensus').hidden = !consensus;
+  if (!consensus) {
+    return;
+  }
+  const total = value => [value.toLocaleString('en'), ''];
+  for (const [id, title] of [['messages', 'Messages'], ['refusals', 'Refused messages'], ['snapshots', 'Snapshots']]) {
+    const rows = Object.entries(consensus[id]).filter(([, count]) => count > 0 || id === 'messages');
+    fill(byId(id), [[title], ['Total', total]], rows);
+  }
+}
+
 // Page
 
 /** Lines are kept, so that a click or a selection survives an update. */
@@ -578,6 +591,7 @@ function render() {
   setText(byId('tls-problem'), status.tlsProblem ?? '');
   byId('other-remoting').hidden = !(status.isRunning && status.hasOtherRemoting);
   renderStatistics();
+  renderConsensus();
   renderMembers();
   renderCharts();
   renderTable();
