@@ -37,6 +37,14 @@ public sealed class DocumentCodeSpec
         Compile(Block("reference/testkit.md", block), isProgram: false, "namespace Votes; class Poll; class PollsController;");
 
     [Fact]
+    public void A_consensus_engine_compiles_with_its_host_and_its_test()
+    {
+        string[] files = [.. Blocks("docs/reference/consensus.md")[3..]];
+        Compile(files[1], surroundings: files[0]);
+        Compile($"using Xunit;\n{files[2]}", isProgram: false, files[0]);
+    }
+
+    [Fact]
     public void The_dashboard_needs_no_using() => Compile($"{WebApplication}{Block("guide/monitoring.md", 0)}");
 
     [Fact]
@@ -97,7 +105,8 @@ public sealed class DocumentCodeSpec
             [
                 "Hosts/Samples/RollingUpgrade/README.md: 1", "Hosts/Samples/Shop/README.md: 1", "README.md: 1",
                 "docs/guide/compare.md: 1", "docs/guide/kubernetes.md: 1", "docs/guide/monitoring.md: 3", "docs/guide/switch.md: 1",
-                "docs/guide/test.md: 1", "docs/internals/simulation.md: 1", "docs/reference/channels.md: 6", "docs/reference/consensus.md: 3",
+                "docs/guide/test.md: 1", "docs/internals/simulation.md: 1", "docs/reference/channels.md: 6",
+                "docs/reference/consensus.md: 6",
                 "docs/reference/kubernetes-variants.md: 1", "docs/reference/serializers.md: 1", "docs/reference/testkit.md: 2",
                 "docs/reference/tls.md: 3", "docs/troubleshooting.md: 1",
             ],
