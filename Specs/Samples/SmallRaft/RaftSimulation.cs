@@ -141,7 +141,7 @@ internal sealed class RaftSimulation(SimulatedNetwork network, int seed)
                 network.OneWay(name, other).Blackhole();
                 break;
             case Fault.BadLink:
-                network.Between(name, other).Delay(TimeSpan.FromMilliseconds(_random.Next(100))).Lose(0.2);
+                network.Between(name, other).Delay(TimeSpan.FromMilliseconds(_random.Next(1, 100))).Lose(0.2);
                 break;
         }
 
