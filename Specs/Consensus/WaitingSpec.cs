@@ -85,7 +85,8 @@ public sealed class WaitingSpec : IAsyncLifetime
             "removal" => () => a.Transport.Replicas.Remove(1, 2),
             "disposal" => () => _ = a.DisposeAsync().AsTask(),
             "token" => cancellation.Cancel,
-            _ => () => { },
+            _ => () => { }
+            ,
         };
         await _engines.Network.AtOnce(change);
         await _engines.Pass(cause == "outage" ? 6 : 0);
