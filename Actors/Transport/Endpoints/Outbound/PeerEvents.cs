@@ -131,8 +131,21 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
         {
             link.Services.Counters.Count(happened.Undelivered, happened.Count);
             Publish(new MessagesUndelivered(Peer, happened.Count, happened.Bytes, happened.Undelivered));
+
+            // Akka's remoting logs the losses of the links that it uses, with the address of their actor system.
+            if (link.AkkaLink?.IsUsed != true)
+                LogLoss(happened);
         }
         link.Waits.OnDrained(false);
+    }
+
+    private void LogLoss(in ConnectionEvent happened)
+    {
+        var losses = link.Services.Losses;
+        if (link.Services.IsShuttingDown)
+            losses.AddLeft(link.Label, happened.Count);
+        else
+            losses.Report(LogLevel.WarningLevel, ReasonText.Of(happened.Undelivered, link.Label), happened.Count);
     }
 
     private void OnRejected(in ConnectionEvent happened)
