@@ -81,7 +81,9 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
     {
         if (task.IsCompleted || _isEnding)
             return;
-        link.Connection.HoldLast(() => !task.IsCompleted && !_isEnding);
+
+        // What has arrived on a lost connection must precede the messages of the next one.
+        link.Connection.HoldLast(() => !task.IsCompleted && !_isEnding && !link.IsReplaced);
         _ = WakeAfterAsync(task);
     }
 

@@ -82,6 +82,9 @@ internal sealed class InboundMessages(InboundLink link, MessageDecoder channels,
         link.Services.Reports.OnDropped(new(link.Peer, MessageDropReason.ReceiverFailed, detail));
     }
 
+    /// <inheritdoc cref="MessageDecoder.EndPauses"/>
+    public void EndPauses() => channels.EndPauses();
+
     /// <inheritdoc cref="IAkkaReceiver.OnBatchEnd"/>
     public void OnBatchEnd() => _akka?.OnBatchEnd();
 

@@ -42,6 +42,8 @@ internal sealed class PeerReceiver(
             SendWelcome(dialer);
 
         // 2. Pass on the messages that the last turn has left.
+        if (IsStopping)
+            messages.EndPauses();
         messages.BeginTurn();
 
         // 3. Take the datagrams from the link's queue, and pass on each message that they complete.

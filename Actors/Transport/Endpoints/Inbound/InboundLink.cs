@@ -17,6 +17,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     private InboundEvent? _nextEvent;
     private SocketBudget.Seat _seat;
     private long _heardAt = long.MinValue / 2;
+    private long _succeededAt = long.MinValue;
     private int _stuckSenders;
     private ConcurrentQueue<Action>? _afterDelivery;
 
@@ -100,6 +101,9 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     /// <summary>How many calls of <see cref="AfterDelivery"/> wait.</summary>
     public int DeliveryWaits => Volatile.Read(ref _afterDelivery)?.Count ?? 0;
 
+    /// <summary>Whether the peer has dialed another connection, and has sent nothing on this one since then.</summary>
+    public bool IsReplaced => Volatile.Read(ref _succeededAt) >= Connection.HeardAt.Value;
+
     private bool IsFromLoopback => Path.Host is { } host && IPAddress.IsLoopback(host);
 
     /// <summary>
@@ -158,6 +162,13 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     public void CountStuckSender(int change)
     {
         Interlocked.Add(ref _stuckSenders, change);
+        Wake();
+    }
+
+    /// <summary>Another connection from the peer's address was accepted.</summary>
+    public void OnSuccessor(InboundLink next)
+    {
+        Volatile.Write(ref _succeededAt, next.AcceptedAt);
         Wake();
     }
 

@@ -62,6 +62,8 @@ internal sealed class OutboundLinks(
     {
         refused.OnConnected(dialer.Peer, isInbound: true);
         Find(dialer.Peer)?.OnPeerDialed(dialer);
+        foreach (var earlier in inbound.DialersAt(dialer.Peer).Where(link => link != dialer))
+            earlier.OnSuccessor(dialer);
     }
 
     /// <summary>A dialer's datagrams take another path. Links that use its flow follow it in their next turn.</summary>
