@@ -20,6 +20,8 @@ internal static class AkkaParts
           stdout-loglevel = DEBUG
           stdout-logger-class = "{{NameOf<RecordingLogger>()}}"
           loggers = ["{{NameOf<RecordingLogger>()}}"]
+          # After this time, Akka would stop the transport's actors itself, and log that on their thread.
+          coordinated-shutdown.phases.before-actor-system-terminate.timeout = 30 s
           actor {
             debug { lifecycle = on, autoreceive = on, event-stream = on, unhandled = on }
             telemetry.enabled = on

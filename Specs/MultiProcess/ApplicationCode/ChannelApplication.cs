@@ -148,7 +148,7 @@ internal sealed class ChannelApplication : IDisposable
         public void Report(long value) => Enter(place);
     }
 
-    private sealed class Content(string place) : MemoryStream(new byte[10])
+    public sealed class Content(string place) : MemoryStream(new byte[10])
     {
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {

@@ -40,6 +40,9 @@ internal static class ConsensusApplication
                 ChannelApplication.Blocks("ConsensusTransport.SendSnapshotAsync(IAsyncEnumerable`1)"),
                 new ChannelApplication.Progress("ConsensusTransport.SendSnapshotAsync(IProgress`1)")).WaitAsync(_timeout);
             Assert.Equal(SnapshotStatus.Delivered, snapshot.Status);
+            using var stream = new ChannelApplication.Content("ConsensusTransport.SendSnapshotAsync(Stream)");
+            var next = await from.SendSnapshotAsync(new Snapshot(1, 1, 2, 1, 2), stream).WaitAsync(_timeout);
+            Assert.Equal(SnapshotStatus.Delivered, next.Status);
             to.Replicas.Add(1, 3, new PeerAddress("127.0.0.1", 1));
             to.Send(new MessageHeader(1, 2, 3, TrafficClass.Replication), [1]);
             await Places.Entered(OnUnreachable);

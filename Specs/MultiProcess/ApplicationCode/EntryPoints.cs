@@ -10,7 +10,7 @@ internal static class EntryPoints
     [
         "ActorPath", "ActorSystem", "ExtendedActorSystem", "IInternalActorRef", "IActorRefProvider", "Assembly", "Type",
         "IEnumerable`1", "IReadOnlyList`1", "TransportEvent", "PeerEvent", "IConfiguration", "IConfigurationSection",
-        "IEndpointRouteBuilder", "Action`1 of ActorUdpOptions", "Func`2 of UdpSettings",
+        "IEndpointRouteBuilder", "IServiceCollection", "Action`1 of ActorUdpOptions", "Func`2 of UdpSettings",
     ];
 
     /// <summary>Each delegate, interface and abstract class, with the type and the member that accepts it.</summary>

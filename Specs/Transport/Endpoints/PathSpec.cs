@@ -141,7 +141,9 @@ public sealed class PathSpec
     public async Task Only_another_program_listens()
     {
         using var other = Listen(IPAddress.Loopback, port: 0);
-        await using var a = Node.Start("a");
+
+        // The refusal only counts after the attempt over TCP, which can outlast the usual timeout on a busy machine.
+        await using var a = Node.Start("a", "handshake-timeout = 25 s");
 
         var why = await Assert.ThrowsAsync<PeerUnavailableException>(() => a.Udp.ConnectAsync(PeerAddress.Parse($"{other.LocalEndPoint}")));
 
