@@ -20,7 +20,7 @@ internal sealed class ConsensusNode
     public static ConsensusNode AddTo(IServiceCollection services)
     {
         if (!services.Any(IsOfAkka))
-            services.AddAkka(SystemName, _ => { });
+            services.AddAkka(SystemName, akka => akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory()));
         var node = new ConsensusNode();
         var own = services.Last(IsOfAkka);
         services[services.IndexOf(own)] = ServiceDescriptor.Singleton(all =>

@@ -39,6 +39,9 @@ public static class ConsensusServiceCollectionExtensions
         var node = ConsensusNode.AddTo(services);
         services.AddSingleton(all => new ConsensusTransport(node.SystemOf(all), options));
         services.TryAddSingleton<TEngine>();
+
+        // The TestKit replaces it. An engine that passes its tests must also start in production.
+        services.TryAddSingleton(TimeProvider.System);
         services.AddHostedService(all =>
             new Connection(all.GetRequiredService<ConsensusTransport>(), all.GetRequiredService<TEngine>()));
         if (typeof(TEngine).IsAssignableTo(typeof(IHostedService)))

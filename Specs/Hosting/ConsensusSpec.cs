@@ -37,6 +37,18 @@ public sealed class ConsensusSpec
     }
 
     [Fact]
+    public async Task The_engine_gets_a_clock_and_the_transport_logs_through_the_host()
+    {
+        using var host = Build(services => services.AddConsensus<Engine>());
+        await host.StartAsync();
+
+        Assert.Same(TimeProvider.System, host.Services.GetService<TimeProvider>());
+        var logger = Assert.Single(host.Services.GetRequiredService<ActorSystem>().Settings.Loggers);
+        Assert.Equal(typeof(Akka.Hosting.Logging.LoggerFactoryLogger), Type.GetType(logger));
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task A_secret_in_the_section_protects_the_node()
     {
         using var host = Build(services => services.AddConsensus<Engine>(), ("Tls:Secret", Secret.Create()));

@@ -16,9 +16,14 @@ internal static class ShutdownTask
             services.BeginShutdown();
             var phase = Durations.ForTimer(shutdown.Timeout(CoordinatedShutdown.PhaseBeforeActorSystemTerminate));
             var flush = new TimeSpan(Math.Clamp((phase - _margin).Ticks, 0, services.Settings.ShutdownFlushTimeout.Ticks));
-            await supervisor.Ask<Done>(new ShutDown(flush), phase).ConfigureAwait(false);
-            services.Losses.ReportLeft(TransportLog.Of(services.System));
-            return Done.Instance;
+            try
+            {
+                return await supervisor.Ask<Done>(new ShutDown(flush), phase).ConfigureAwait(false);
+            }
+            finally
+            {
+                services.Losses.ReportLeft(TransportLog.Of(services.System));
+            }
         });
     }
 }
