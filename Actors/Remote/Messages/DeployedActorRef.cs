@@ -10,6 +10,13 @@ internal sealed class DeployedActorRef(
     private static readonly TimeSpan _pollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly LocalNode _local = refs.Local;
+    private readonly StartingRouters _routers = refs.StartingRouters;
+
+    public override void Start()
+    {
+        _routers.OnDeploying(Parent);
+        base.Start();
+    }
 
     public override void Stop()
     {

@@ -37,22 +37,40 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
             .WithRouter(new RemoteRouterConfig(new BroadcastPool(1), [_host.Address]));
         _host.Echo("echo");
         var group = new BroadcastGroup($"{_host.Address}/user/echo").Props();
-        var parent = _client.Probe();
+        var sender = _client.Probe();
 
         foreach (var props in (Props[])[pool, group])
         {
-            // Akka starts a child of the guardian later, and any other one at once.
-            foreach (var router in (IActorRef[])[_client.System.ActorOf(props), await parent.ChildActorOfAsync(props)])
+            foreach (var router in (IActorRef[])[_client.System.ActorOf(props), await StartAsChild(props)])
             {
                 await router.Ask("has started", Patience);
                 using var gate = new SerializerGate(_client, _slow);
 
-                await Task.Run(() => router.Tell(_slow, parent)).WaitAsync(Patience);
+                await Task.Run(() => router.Tell(_slow, sender)).WaitAsync(Patience);
 
                 gate.Open();
-                await parent.ExpectMsgAsync(_slow, Patience);
+                await sender.ExpectMsgAsync(_slow, Patience);
             }
         }
+    }
+
+    [Fact]
+    public async Task Routees_survive_if_their_node_watches_the_pool_before_its_parent_knows_it()
+    {
+        StartClient();
+        var resizer = new FirstResize(() =>
+        {
+            // The deployment, the host's watch, and an answer to that.
+            for (var step = 0; step < 3; step++)
+                AwaitSystemMessages().Wait();
+        });
+        var routees = new RemoteRouterConfig(new BroadcastPool(1).WithResizer(resizer), [_host.Address]);
+
+        var pool = await StartAsChild(Props.Create<RemoteNode.EchoActor>().WithRouter(routees));
+
+        Assert.True(resizer.HasRun);
+        for (var number = 0; number < 3; number++)
+            Assert.Equal(number, await pool.Ask<int>(number, Patience));
     }
 
     [Fact]
@@ -143,6 +161,18 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
     private void StartClient(string settings = "") =>
         _client = Start(Settings + settings, new() { Heap = Heap, Collector = _heap });
 
+    /// <summary>Waits until both nodes have handled the deployments and system messages that are on their way.</summary>
+    private async Task AwaitSystemMessages()
+    {
+        var atHost = Deploy.None.WithScope(new RemoteScope(_host.Address));
+        await _client.System.ActorOf(Props.Create<RemoteNode.EchoActor>().WithDeploy(atHost)).GracefulStop(Patience);
+        await _host.Provider.RemoteWatcher.Ask(new Identify(0), Patience);
+    }
+
+    /// <summary>Akka starts a child of the guardian later, and any other one at once.</summary>
+    private Task<IActorRef> StartAsChild(Props props) =>
+        _client.System.ActorOf(Props.Create(() => new Parent())).Ask<IActorRef>(props, Patience);
+
     private long Waiting() => NodeWiring.Of(_client.System)!.Peers.Unserialized;
 
     /// <summary>Returns a router whose message is inside the serializer.</summary>
@@ -154,5 +184,25 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
         await Task.Run(() => router.Tell(_slow)).WaitAsync(Patience);
         await gate.Reached.WaitAsync(Patience);
         return router;
+    }
+
+    private sealed class Parent : UntypedActor
+    {
+        protected override void OnReceive(object message) => Sender.Tell(Context.ActorOf((Props)message));
+    }
+
+    /// <summary>Akka calls it after a pool has deployed its first routees, and before the pool's parent knows it.</summary>
+    private sealed class FirstResize(Action action) : Resizer
+    {
+        public bool HasRun { get; private set; }
+
+        public override bool IsTimeForResize(long messageCounter) => !HasRun;
+
+        public override int Resize(IEnumerable<Routee> currentRoutees)
+        {
+            action();
+            HasRun = true;
+            return 0;
+        }
     }
 }

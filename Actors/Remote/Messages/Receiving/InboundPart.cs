@@ -231,7 +231,7 @@ internal sealed class InboundPart
         if (!ActorPath.TryParse(MessageLimits.CheckPath(Path), out var path) || path.Depth == 0 || !path.Address.HasGlobalScope)
             return provider.ResolveActorRefWithLocalAddress(Path, provider.DefaultAddress);
         return provider.HasAddress(path.Address)
-            ? (IInternalActorRef)provider.ResolveActorRef(path)
+            ? refs.StartingRouters.Find(path) ?? (IInternalActorRef)provider.ResolveActorRef(path)
             : UdpActorRef.Received(refs, path);
     }
 

@@ -7,6 +7,8 @@ internal sealed class RemoteRefs(LocalNode local, LaneChoice lanes)
 
     public LaneChoice Lanes => lanes;
 
+    public StartingRouters StartingRouters { get; } = new();
+
     public SerializerRule Serializers { get; } = new(
         local.System, () => local.Settings.ThreadSafeSerializers, serializer => MessageLimits.Apply(serializer, local));
 
