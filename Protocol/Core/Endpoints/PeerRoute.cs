@@ -234,6 +234,9 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         _ => SilenceGrace,
     };
 
+    /// <summary>Whether the peer is silent, and had already had <see cref="DialGrace"/> for its answer at some time.</summary>
+    public bool WasSilentAt(MonotonicNanos time) => !Responds && time.Value - _silence.Since >= DialGrace;
+
     /// <summary>Something happened that the table knows.</summary>
     /// <returns>Whether the state has changed.</returns>
     public bool Fire(RouteInput input, MonotonicNanos now)

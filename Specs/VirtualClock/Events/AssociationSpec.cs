@@ -251,6 +251,30 @@ public sealed class AssociationSpec : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_dial_fails_soon_if_UDP_is_silent_and_TCP_refuses()
+    {
+        _network.BlockUdp("client");
+        var client = await Witness.Start(_network, "client");
+        await Witness.Start(_network, "server");
+        await _network.Crash("server");
+        await _network.AtOnce(() => client.InboxAt("server").Tell("early"));
+
+        foreach (var seconds in (double[])[1.5, 0.1, 0.1])
+        {
+            var resolved = await Resolve();
+            await _network.Until(() => resolved.IsCompleted, TimeSpan.FromSeconds(seconds));
+            await Assert.ThrowsAsync<ActorNotFoundException>(() => resolved);
+            await Advance(0.3);
+        }
+        await _network.Restart("server");
+        var server = await Witness.Attach(_network, "server");
+
+        await _network.Until(await Resolve(), TimeSpan.FromSeconds(2));
+        Assert.Equal(["early"], server.All<string>());
+        Assert.Equal("!server -server +server", client.Story);
+    }
+
+    [Fact]
     public async Task Other_messages_wait_for_a_node_that_starts_late()
     {
         var client = await Witness.Start(_network, "client");

@@ -311,11 +311,15 @@ internal sealed class AkkaLink(
             ties.OnEnded(Link.Events.HasShutDown);
         else if (hasNoConnection || IsRemovedMember || IsSilentAndClosed())
             ties.Release();
-        dials.OnTurn(Peers, allRefusedAt, work.HasFlag(RouteWork.GiveUp), now);
+        dials.OnTurn(Peers, allRefusedAt ?? RefusedInSilenceAt(), work.HasFlag(RouteWork.GiveUp), now);
     }
 
     // Messages still wait for UDP, which may work again. But the process has last needed TCP, and its port is closed.
     private MonotonicNanos? OnlyPathRefusedAt() => Link.Dialing.NeedsTcp && !Link.Route.Responds ? Link.SecondPath.RefusedAt : null;
+
+    // A firewall that drops UDP also hides that the port is closed. So a dial has failed if UDP is silent, and TCP refuses.
+    private MonotonicNanos? RefusedInSilenceAt() =>
+        Link.SecondPath.RefusedAt is { } overTcp && Link.Route.WasSilentAt(overTcp) ? overTcp : null;
 
     // A link that shares the listener's socket never learns that a UDP port is closed.
     private bool IsSilentAndClosed()

@@ -43,7 +43,7 @@ internal sealed class FailedDials(OutboundLink link, LocalNode local, Associatio
 
     /// <summary>Called in each turn, before waiting messages are given up.</summary>
     /// <param name="peers">Those of the link.</param>
-    /// <param name="refusedAt">When all ports of the node have last refused; null if they haven't.</param>
+    /// <param name="refusedAt">When a dial was last refused, and no port has answered; null if that hasn't happened.</param>
     /// <param name="givesUp">Whether messages have waited for as long as they may.</param>
     /// <param name="now">The current time.</param>
     public void OnTurn(RemotePeer[] peers, MonotonicNanos? refusedAt, bool givesUp, MonotonicNanos now)
