@@ -44,7 +44,7 @@ internal sealed partial class Pages(string repository, string target)
         if (kind is "png" or "svg")
             File.Copy(source, Prepare(path));
         else if (kind == "md")
-            Write(PageOf(path), FollowLinks(path, Read(path)));
+            Write(PageOf(path), FollowLinks(path, LinkToApi(path, Read(path))));
         else if (Directory.Exists(source))
             Write(PageOf(path), $"{NotSearched}# {path}\n\n{FollowLinks(path, ListOf(source))}");
         else
@@ -60,6 +60,16 @@ internal sealed partial class Pages(string repository, string target)
     private static string ListOf(string folder) => string.Concat(
         Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
             .Select(file => $"- [{Relative(folder, file)}]({Relative(Path.GetDirectoryName(folder)!, file)})\n"));
+
+    /// <summary>Lets links to the source files of public types lead to their pages of the API.</summary>
+    private string LinkToApi(string document, string text) => ApiLinks.Link.Replace(text, link =>
+    {
+        var path = Resolve(document, link.Groups["path"].Value);
+        var isInPackage = path.StartsWith("Actors/", StringComparison.Ordinal);
+        if (!isInPackage || ApiLinks.PageOf(link.Groups["type"].Value, Read(path)) is not { } page)
+            return link.Value;
+        return $"[`{link.Groups["type"].Value}`]({Relative(Path.Combine(target, document, ".."), Path.Combine(target, page))})";
+    });
 
     private string FollowLinks(string document, string text) => Link.Replace(text, link =>
     {
