@@ -16,7 +16,8 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
 
     private static V1Container Container => Set.Spec.Template.Spec.Containers.Single();
 
-    private static readonly string _document = Read("docs/guide/kubernetes.md") + Read("docs/reference/kubernetes-variants.md");
+    private static readonly string _document =
+        Read("docs/guide/first-cluster.md") + Read("docs/guide/kubernetes.md") + Read("docs/reference/kubernetes-variants.md");
 
     [Theory]
     [InlineData("csharp", "Program.cs")]
