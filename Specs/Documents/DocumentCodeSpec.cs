@@ -2,7 +2,9 @@ using System.Reflection;
 
 namespace ActorUdp.Specs.Documents;
 
-/// <summary>The code of the documentation compiles when it is pasted into a new project, and its programs do what they say.</summary>
+/// <summary>
+/// The code of the documentation compiles when it is pasted into a new project, and its programs do what they say.
+/// </summary>
 public sealed class DocumentCodeSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromMinutes(2);
@@ -91,22 +93,25 @@ public sealed class DocumentCodeSpec
     [InlineData("docs/reference/tls.md", 2)]
     [InlineData("Hosts/Samples/RollingUpgrade/README.md", 0)]
     [InlineData("Hosts/Samples/Shop/README.md", 0)]
-    public void Lines_for_a_program_compile(string document, int block) => Compile(Blocks(document)[block], surroundings: Surroundings);
+    public void Lines_for_a_program_compile(string document, int block) =>
+        Compile(Blocks(document)[block], surroundings: Surroundings);
 
     /// <summary>If this fails, add a spec for the new code, and then its document here.</summary>
     [Fact]
     public void All_code_has_a_spec()
     {
         string[] folders = ["docs", "Hosts", "Specs", "Actors", "Protocol"];
-        var documents = folders.SelectMany(folder => Directory.GetFiles(Path.Combine(Readme.Repository, folder), "*.md", SearchOption.AllDirectories))
+        var documents = folders
+            .Select(folder => Path.Combine(Readme.Repository, folder))
+            .SelectMany(folder => Directory.GetFiles(folder, "*.md", SearchOption.AllDirectories))
             .Concat(Directory.GetFiles(Readme.Repository, "*.md"))
             .Select(file => Path.GetRelativePath(Readme.Repository, file).Replace('\\', '/'));
         Assert.Equal(
             [
                 "Hosts/Samples/RollingUpgrade/README.md: 1", "Hosts/Samples/Shop/README.md: 1", "README.md: 1",
-                "docs/guide/compare.md: 1", "docs/guide/kubernetes.md: 1", "docs/guide/monitoring.md: 3", "docs/guide/switch.md: 1",
-                "docs/guide/test.md: 1", "docs/internals/simulation.md: 1", "docs/reference/channels.md: 6",
-                "docs/reference/consensus.md: 6",
+                "docs/guide/compare.md: 1", "docs/guide/first-cluster.md: 1", "docs/guide/monitoring.md: 3",
+                "docs/guide/switch.md: 1", "docs/guide/test.md: 1", "docs/internals/simulation.md: 1",
+                "docs/reference/channels.md: 6", "docs/reference/consensus.md: 6",
                 "docs/reference/kubernetes-variants.md: 1", "docs/reference/serializers.md: 1", "docs/reference/testkit.md: 2",
                 "docs/reference/tls.md: 3", "docs/troubleshooting.md: 1",
             ],
@@ -168,7 +173,10 @@ public sealed class DocumentCodeSpec
     private static string Block(string document, int index) => Blocks($"docs/{document}")[index];
 
     private static string[] Blocks(string document) =>
-        [.. File.ReadAllText(Path.Combine(Readme.Repository, document)).ReplaceLineEndings("\n").Split("```csharp\n")[1..].Select(block => block.Split("\n```")[0])];
+    [
+        .. File.ReadAllText(Path.Combine(Readme.Repository, document)).ReplaceLineEndings("\n")
+            .Split("```csharp\n")[1..].Select(block => block.Split("\n```")[0]),
+    ];
 
     /// <summary>Compiles a file as a new project does. Fails with the errors of the compiler.</summary>
     private static byte[] Compile(string code, bool isProgram = true, string surroundings = "")
