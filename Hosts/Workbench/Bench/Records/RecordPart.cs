@@ -52,8 +52,9 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
         Bytes("50kb", "50 KB", 50_000),
         Bytes("1mb", "1 MB", 1_000_000),
         Bytes("small-buffer", "50 KB with a receive buffer of 208 KiB", 50_000, "actor-udp.socket-receive-buffer = 208 KiB\n"),
-        WithoutMtu(Bytes("tcp", "50 KB over TCP", 50_000, "actor-udp.path = tcp\n")),
-        Bytes("no-batches", "50 KB without Linux's batches", 50_000, "actor-udp.batch-io = off\n"),
+        WithoutMtu(Bytes("tcp", "50 KB with `path = tcp`", 50_000, "actor-udp.path = tcp\n")),
+        Bytes("no-batches", "50 KB without Linux's batches, so that the transfer changes to TCP", 50_000,
+            "actor-udp.batch-io = off\n"),
     ];
 
     /// <summary>ActorUdp has a secret, and DotNetty has TLS.</summary>
