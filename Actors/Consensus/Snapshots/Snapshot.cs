@@ -57,7 +57,7 @@ public enum SnapshotStatus : byte
     /// <summary>The receiver refused the snapshot or the connection, or could not store the snapshot.</summary>
     Refused,
 
-    /// <summary>The receiver didn't answer for <c>give-up-timeout</c>.</summary>
+    /// <summary>The receiver didn't answer for <c>give-up-timeout</c>. Its engine may still get the snapshot.</summary>
     Unreachable,
 
     /// <summary>The content could not be read, or changed while it was sent.</summary>

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using ActorUdp.Streams;
 using StreamContent = ActorUdp.Streams.StreamContent;
 
@@ -61,6 +62,14 @@ internal sealed class SnapshotContent : IDisposable
 
     public void Dispose() => Owned?.Dispose();
 
-    private static StreamOptions OfSingleFile(Snapshot snapshot, long? length) =>
-        new() { Metadata = SnapshotFormat.Write(snapshot, [new SnapshotFile(SingleFile, length)]) };
+    /// <param name="snapshot">The snapshot.</param>
+    /// <param name="length">Null if the content can't be read twice.</param>
+    private static StreamOptions OfSingleFile(Snapshot snapshot, long? length)
+    {
+        var metadata = SnapshotFormat.Write(snapshot, [new SnapshotFile(SingleFile, length)]);
+
+        // With an ID, a later send continues this one. If its bytes differ, the hash shows that, and it is read again.
+        Guid? id = length is null ? null : new Guid(SHA256.HashData(metadata).AsSpan(0, 16));
+        return new() { Metadata = metadata, ContentId = id };
+    }
 }
