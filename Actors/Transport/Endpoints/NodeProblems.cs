@@ -43,7 +43,9 @@ internal static class NodeProblems
         if (services.System.WhenTerminated.IsCompleted)
             return [ShutDown];
         var ofRemoting = services.Remoting?.Problems() ?? [];
-        Problem[] ofLinks = [.. OfChannels(links), .. OfBatches(links)];
+        var replicas = services.Replicas.Find();
+        var others = links.Where(link => !replicas.Any(missing => missing.Peer == link.Peer));
+        Problem[] ofLinks = [.. replicas.Select(missing => missing.ToProblem()), .. OfChannels(others), .. OfBatches(links)];
         return [.. OfKeys(services.Tls), .. ofRemoting, .. ofLinks, .. services.Reports.Discarded.Problems()];
     }
 
@@ -72,7 +74,7 @@ internal static class NodeProblems
     }
 
     // The health check is about Akka's messages, so these don't change its status.
-    private static IEnumerable<Problem> OfChannels(OutboundLinks all)
+    private static IEnumerable<Problem> OfChannels(IEnumerable<OutboundLink> all)
     {
         var links = all.Where(link => (link.AkkaLink is null || link.IsKept) && link is { IsResting: false, Events.HasShutDown: false })
             .Where(link => link.AkkaLink?.IsUsed != true)

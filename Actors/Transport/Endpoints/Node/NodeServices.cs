@@ -68,6 +68,8 @@ internal sealed class NodeServices
 
     public TransportCounters Counters { get; } = new();
 
+    public ReplicaProblems Replicas { get; } = new();
+
     /// <summary>This node's certificate and its rules for those of peers. Null without a certificate.</summary>
     public TransportTls? Tls { get; }
 
