@@ -23,6 +23,9 @@ public sealed class ConsensusTransport : IAsyncDisposable
     private readonly ConsensusCounters _counters;
     private readonly SnapshotSends _snapshots;
 
+    // Null if the engine exists before the transport.
+    private readonly EarlyMessages? _early;
+
     // Null until Start.
     private IConsensusHandler? _handler;
     private IActorRef? _watcher;
@@ -38,20 +41,22 @@ public sealed class ConsensusTransport : IAsyncDisposable
     /// <exception cref="BindException">The UDP port can't be bound.</exception>
     /// <exception cref="ArgumentException">An option has a value that is not allowed.</exception>
     public ConsensusTransport(ActorSystem system, IConsensusHandler handler, ConsensusOptions? options = null)
-        : this(system, options ?? new()) => Start(handler);
+        : this(system, options ?? new(), early: null) => Start(handler);
 
     /// <summary>
-    /// For an engine that needs the transport in its constructor. It receives nothing until <see cref="Start"/>.
+    /// For an engine that needs the transport in its constructor. Until <see cref="Start"/>, its messages wait in
+    /// <paramref name="early"/>, which must be a setup of the actor system.
     /// </summary>
-    internal ConsensusTransport(ActorSystem system, ConsensusOptions options)
+    internal ConsensusTransport(ActorSystem system, ConsensusOptions options, EarlyMessages? early)
     {
         ArgumentNullException.ThrowIfNull(system);
         options.Validate();
         _options = options;
+        _early = early;
         Udp = UdpTransport.Get(system);
         _ = Udp.LocalAddress; // throws if the port can't be bound
         _core = Udp.Core;
-        if (_core.Recipients.Find(Encoding.UTF8.GetBytes(_options.Name)) is not null)
+        if (early is null && _core.Recipients.Find(Encoding.UTF8.GetBytes(_options.Name)) is not null)
         {
             throw new ArgumentException(
                 $"{nameof(ConsensusOptions)}.{nameof(ConsensusOptions.Name)} is '{_options.Name}', which this actor system already uses; dispose the earlier transport first, or choose another name.",
@@ -61,6 +66,7 @@ public sealed class ConsensusTransport : IAsyncDisposable
         _snapshots = new SnapshotSends(Udp, Replicas, _options);
         _counters = Udp.Counters.Consensus;
         _counters.Refusals.Name(Enum.GetNames<MessageResult>().Except([nameof(MessageResult.Accepted)]));
+        _core.Services.Replicas.Add(Replicas.Missing);
     }
 
     /// <summary>The transport of the actor system.</summary>
@@ -236,8 +242,8 @@ public sealed class ConsensusTransport : IAsyncDisposable
 
     /// <summary>
     /// Sends the rest of a stream as a snapshot, and waits until the receiving engine has processed it. That reads it with
-    /// <see cref="ReceivedSnapshot.OpenRead"/>. Once reading has begun, only a seekable stream can follow its replica to a new
-    /// address.
+    /// <see cref="ReceivedSnapshot.OpenRead"/>. Only a seekable stream continues an earlier call with the same snapshot, and
+    /// follows its replica to a new address once reading has begun.
     /// </summary>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="content">The content. The caller disposes it after the task has completed.</param>
@@ -270,6 +276,8 @@ public sealed class ConsensusTransport : IAsyncDisposable
             return;
         Udp.Unregister(_options.Name);
         Udp.Unregister(_options.SnapshotRecipient);
+        _early?.HandOver(kept => DropEarly(kept.Link), (in message) => DropEarly(message.Link));
+        _core.Services.Replicas.Remove(Replicas.Missing);
         if (_watcher is not null)
             _core.Services.System.Stop(_watcher);
         _snapshots.Dispose();
@@ -292,6 +300,7 @@ public sealed class ConsensusTransport : IAsyncDisposable
         store.Cancel = offer => receiver.Cancel(offer, "a newer snapshot replaces it");
         var watcher = PeerWatcher.Props(Replicas, handler, () => services.Clock.Now);
         _watcher = services.System.SystemActorOf(watcher, $"actor-udp-replicas-{Interlocked.Increment(ref _created)}");
+        _early?.HandOver(DeliverEarly, OnBatch);
         _core.Recipients.Register(_options.Name, new Recipient(OnBatch) { MayPostpone = true });
     }
 
@@ -332,38 +341,59 @@ public sealed class ConsensusTransport : IAsyncDisposable
         return peer.SendSmall(messages[..count]);
     }
 
-    private void OnBatch(in ReceivedPayload message)
+    private void OnBatch(in ReceivedPayload message) => Deliver(message.Link, message.Channel, message.Payload, message.Decoder);
+
+    private void DeliverEarly(EarlyMessage message)
+    {
+        using var call = HandlerContext.Enter();
+        try
+        {
+            Deliver(message.Link, message.Channel, message.Payload, message);
+        }
+        catch (Exception e)
+        {
+            Drop(message.Link, MessageDropReason.HandlerFailed, $"{e.GetType().Name}: {e.Message}", e);
+        }
+    }
+
+    private void Deliver(InboundLink from, ChannelKind channel, ReadOnlySpan<byte> batch, IPausable lane)
     {
         var count = 0;
-        var records = message.Payload;
-        var sender = Replicas.FindPeer(message.Peer);
+        var records = batch;
+        var sender = Replicas.FindPeer(from.Peer);
+        var decoder = lane as MessageDecoder;
 
         // Learning the replicas of millions of messages would occupy the transport's thread for seconds.
         var maximum = records.Length > BatchQueue.BatchSize ? 1 : int.MaxValue;
         while (count < maximum && BatchFormat.TryRead(ref records, out var read))
         {
             if (read.From != 0 && (sender is null || Replicas.Find(read.Shard, read.From) != sender))
-                sender = Replicas.Learn(read.Shard, read.From, message.Decoder);
-            if (message.Decoder.IsPostponed)
+                sender = Replicas.Learn(read.Shard, read.From, from, decoder);
+            if (decoder is { IsPostponed: true })
                 return;
             count++;
         }
-        if (count == 0 || !records.IsEmpty || message.Channel == ChannelKind.Unreliable)
+        if (count == 0 || !records.IsEmpty || channel == ChannelKind.Unreliable)
         {
-            _core.Services.Reports.OnDropped(new MessageDropped(message.Peer, MessageDropReason.BadEnvelope, $"{_options.Name}: {message.Payload.Length} bytes"));
+            Drop(from, MessageDropReason.BadEnvelope, $"{batch.Length} bytes");
             return;
         }
         sender?.OnHeard();
-        var traffic = message.Channel switch
+        var traffic = channel switch
         {
             ChannelKind.Control => TrafficClass.Heartbeat,
             ChannelKind.Ordinary => TrafficClass.Replication,
             _ => TrafficClass.Bulk,
         };
-        _handler!.OnMessages(new MessageBatch(message.Peer, traffic, count, message.Payload, message.Decoder));
+        _handler!.OnMessages(new MessageBatch(from.Peer, traffic, count, batch, lane));
 
         // The decoder counts the batch as one message.
         _counters.OnBatchReceived(count);
         _core.Services.Counters.Delivered(count - 1);
     }
+
+    private void DropEarly(InboundLink from) => Drop(from, MessageDropReason.UnknownRecipient, "its engine has never started");
+
+    private void Drop(InboundLink from, MessageDropReason reason, string detail, Exception? cause = null) =>
+        _core.Services.Reports.OnDropped(new MessageDropped(from.Peer, reason, $"{_options.Name}: {detail}"), cause: cause);
 }

@@ -8,7 +8,7 @@ public interface IConsensusHandler
     /// Messages have arrived. Batches of one peer and traffic class come one at a time and in order. Others may come at the same
     /// time. This method runs on the transport's thread, so all peers wait for it. It must be fast and never block: copy the
     /// messages to the queues of their replicas. If it throws an exception, the batch is dropped. All other methods run on other
-    /// threads.
+    /// threads. In a .NET host, the thread that starts it delivers the messages that have arrived before.
     /// </summary>
     /// <param name="batch">The messages. They are valid until the method returns.</param>
     void OnMessages(in MessageBatch batch);

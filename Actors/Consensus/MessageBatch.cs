@@ -8,11 +8,11 @@ namespace ActorUdp.Consensus;
 public readonly ref struct MessageBatch
 {
     private readonly ReadOnlySpan<byte> _records;
-    private readonly MessageDecoder _decoder;
+    private readonly IPausable _lane;
 
-    internal MessageBatch(PeerAddress peer, TrafficClass traffic, int count, ReadOnlySpan<byte> records, MessageDecoder decoder)
+    internal MessageBatch(PeerAddress peer, TrafficClass traffic, int count, ReadOnlySpan<byte> records, IPausable lane)
     {
-        _decoder = decoder;
+        _lane = lane;
         Peer = peer;
         Traffic = traffic;
         Count = count;
@@ -43,7 +43,7 @@ public readonly ref struct MessageBatch
 
         // Their lane also shows Akka.Cluster that the peer lives.
         if (Traffic != TrafficClass.Heartbeat)
-            _decoder.PauseUntil(task);
+            _lane.PauseUntil(task);
     }
 
     /// <summary>Enumerates the messages in the order in which they were sent.</summary>

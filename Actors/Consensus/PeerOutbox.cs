@@ -65,6 +65,12 @@ internal sealed class PeerOutbox
     public long Queued =>
         _queues[0].Bytes + _queues[1].Bytes + _queues[2].Bytes + (_link is { IsRemoved: false } ? Volatile.Read(ref _unacknowledged) : 0);
 
+    /// <summary>Why the peer is unavailable; null if it isn't, or if it has no link.</summary>
+    public PeerUnavailableException? Unavailable => _link is { IsRemoved: false } link ? link.Waits.Unavailable : null;
+
+    /// <inheritdoc cref="PeerEvents.HasShutDown"/>
+    public bool HasShutDown => _link?.Events.HasShutDown == true;
+
     /// <summary>Completes when a turn finds the peer connected.</summary>
     public Task NextAnswer => _answered.Next;
 

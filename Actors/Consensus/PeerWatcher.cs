@@ -25,7 +25,7 @@ internal sealed class PeerWatcher : ReceiveActor, IWithTimers
         Receive<PeerConnected>(e => OnAvailable(e.Peer));
         Receive<PeerReachable>(e => OnAvailable(e.Peer));
         Receive<PeerUnreachable>(e => OnUnavailable(e.Peer, e.Reason));
-        Receive<PeerRejected>(e => OnUnavailable(e.Peer, UnavailableReason.Rejected, e));
+        Receive<PeerRejected>(e => OnUnavailable(e.Peer, UnavailableReason.Rejected, e.Reason));
         Receive<PeerClosed>(e => OnUnavailable(e.Peer, UnavailableReason.Closed));
         Receive<TlsFailed>(e => OnUnavailable(e.Peer, UnavailableReason.TlsFailed), e => !e.IsInbound);
         Receive<MessagesUndelivered>(OnUndelivered);
@@ -41,6 +41,13 @@ internal sealed class PeerWatcher : ReceiveActor, IWithTimers
     {
         Context.System.EventStream.Subscribe(Self, typeof(PeerEvent));
         Timers.StartPeriodicTimer(nameof(Forget), Forget.Instance, _forgetInterval);
+
+        // The engine may have sent before this actor has subscribed.
+        foreach (var peer in _replicas.Peers)
+        {
+            if (peer.Unavailable is { } cause)
+                OnUnavailable(peer.Peer, cause.Reason, cause.Reject);
+        }
     }
 
     // Most events are about messages of other users of the transport.
@@ -54,7 +61,7 @@ internal sealed class PeerWatcher : ReceiveActor, IWithTimers
             peer.IsReported = false;
     }
 
-    private void OnUnavailable(PeerAddress address, UnavailableReason reason, PeerRejected? rejected = null)
+    private void OnUnavailable(PeerAddress address, UnavailableReason reason, RejectReason? reject = null)
     {
         if (_replicas.FindPeer(address) is { } peer)
         {
@@ -62,7 +69,7 @@ internal sealed class PeerWatcher : ReceiveActor, IWithTimers
             if (!peer.IsReported)
             {
                 peer.IsReported = true;
-                Report(new UnreachablePeer(address, reason, _replicas.At(address)) { Reject = rejected?.Reason });
+                Report(new UnreachablePeer(address, reason, _replicas.At(address)) { Reject = reject });
             }
         }
     }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
 using ActorUdp.Messaging;
 using ActorUdp.Sockets;
@@ -149,12 +150,16 @@ public sealed class ReplicaRegistry
     /// <summary>
     /// A peer has sent a message of a replica. If the application decides about its address, the message may be postponed.
     /// </summary>
+    /// <param name="shard">The shard.</param>
+    /// <param name="replica">The replica.</param>
+    /// <param name="from">The connection of the message.</param>
+    /// <param name="decoder">Postpones the message; null if this isn't the transport's thread.</param>
     /// <returns>The messages to this peer; null if it has no replicas.</returns>
-    internal PeerOutbox? Learn(ulong shard, ulong replica, MessageDecoder from)
+    internal PeerOutbox? Learn(ulong shard, ulong replica, InboundLink from, MessageDecoder? decoder)
     {
-        if (Find(shard, replica)?.Peer != from.Link.Peer)
-            LearnNew(shard, replica, from);
-        return FindPeer(from.Link.Peer);
+        if (Find(shard, replica)?.Peer != from.Peer)
+            LearnNew(shard, replica, from, decoder);
+        return FindPeer(from.Peer);
     }
 
     /// <summary>Removes learned replicas whose peer has sent nothing since a time.</summary>
@@ -168,6 +173,18 @@ public sealed class ReplicaRegistry
 
         bool IsForgotten(Entry entry) =>
             entry.LearnedFrom is not null && entry.Peer.HeardAt < since && !_watches.ContainsKey(entry.Id);
+    }
+
+    /// <summary>The peers that have replicas, and don't answer or reject this node.</summary>
+    internal IEnumerable<MissingReplicas> Missing()
+    {
+        foreach (var peer in Peers)
+        {
+            if (peer.Unavailable is not { } cause || peer.HasShutDown)
+                continue;
+            if (At(peer.Peer) is [var first, ..] replicas)
+                yield return new(peer.Peer, first.Shard, first.Replica, replicas.Count, cause.Message);
+        }
     }
 
     internal void Clear()
@@ -198,14 +215,12 @@ public sealed class ReplicaRegistry
         return null;
     }
 
-    private void LearnNew(ulong shard, ulong replica, MessageDecoder decoder)
+    private void LearnNew(ulong shard, ulong replica, InboundLink from, MessageDecoder? decoder)
     {
-        var from = decoder.Link;
-
         // Not under the lock, which the transport's thread may need.
         if (!_options.AcceptsAll
             && (Search(shard, replica) is { LearnedFrom: null }
-                || decoder.TryPostpone()
+                || decoder?.TryPostpone() == true
                 || !_options.AcceptsAddress(from.Peer)))
         {
             return;

@@ -1,3 +1,5 @@
+using ActorUdp.Consensus;
+using ActorUdp.Messaging;
 using ActorUdp.Security;
 using Akka.Actor;
 using Akka.Hosting;
@@ -7,34 +9,27 @@ using Microsoft.Extensions.DependencyInjection;
 namespace ActorUdp.Hosting;
 
 /// <summary>The actor system of a host with a consensus engine: that of the application, or one without remoting.</summary>
-internal sealed class ConsensusNode
+internal static class ConsensusNode
 {
     private const string SystemName = "consensus";
 
-    private bool _isConfigured;
-
-    private ConsensusNode()
-    {
-    }
-
-    public static ConsensusNode AddTo(IServiceCollection services)
+    public static void AddTo(IServiceCollection services, ConsensusOptions options)
     {
         if (!services.Any(IsOfAkka))
             services.AddAkka(SystemName, akka => akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory()));
-        var node = new ConsensusNode();
         var own = services.Last(IsOfAkka);
         services[services.IndexOf(own)] = ServiceDescriptor.Singleton(all =>
-            node.Configure((AkkaConfigurationBuilder)own.ImplementationFactory!(all), all.GetService<IConfiguration>()));
-        return node;
+            Configure((AkkaConfigurationBuilder)own.ImplementationFactory!(all), all.GetService<IConfiguration>(), options));
+        services.AddSingleton(all => CreateTransport(all.GetRequiredService<ActorSystem>(), options));
     }
 
     /// <exception cref="InvalidOperationException">The system lacks the settings, which may include a secret.</exception>
-    public ActorSystem SystemOf(IServiceProvider services)
+    private static ConsensusTransport CreateTransport(ActorSystem system, ConsensusOptions options)
     {
-        var system = services.GetRequiredService<ActorSystem>();
-        if (!_isConfigured)
+        var early = system.Settings.Setup.Get<EarlyMessages>();
+        if (!early.HasValue)
             throw new InvalidOperationException("Call AddAkka before AddConsensus, and not after it.");
-        return system;
+        return new ConsensusTransport(system, options, early.Value);
     }
 
     private static bool IsOfAkka(ServiceDescriptor service) => service.ServiceType == typeof(AkkaConfigurationBuilder);
@@ -48,9 +43,10 @@ internal sealed class ConsensusNode
         builder.AddSetup(new TlsSetup((setup?.Options ?? new()) with { Secret = secret }));
     }
 
-    private AkkaConfigurationBuilder Configure(AkkaConfigurationBuilder builder, IConfiguration? configuration)
+    private static AkkaConfigurationBuilder Configure(
+        AkkaConfigurationBuilder builder, IConfiguration? configuration, ConsensusOptions options)
     {
-        _isConfigured = true;
+        builder.AddSetup(new EarlyMessages(options.Name, options.SnapshotRecipient));
 
         // WithActorUdp has added the settings and the health check.
         if (ReferenceEquals(builder.ActorRefProvider.GetOrElse(null!), ActorUdpHostingExtensions.Provider))

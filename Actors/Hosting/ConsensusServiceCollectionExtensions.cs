@@ -20,7 +20,7 @@ public static class ConsensusServiceCollectionExtensions
     /// the application has an actor system, call <c>AddAkka</c> first. With <c>WithActorUdp</c>, that call has the settings
     /// instead.
     /// </remarks>
-    /// <typeparam name="TEngine">The engine. It gets calls from the start of the host on.</typeparam>
+    /// <typeparam name="TEngine">The engine. It gets calls from the start of the host on. Earlier messages wait.</typeparam>
     /// <param name="services">The services.</param>
     /// <param name="options">The options; null for the defaults.</param>
     /// <returns>The services.</returns>
@@ -36,8 +36,7 @@ public static class ConsensusServiceCollectionExtensions
         options.Validate();
         if (services.Any(service => service.ServiceType == typeof(ConsensusTransport) && !service.IsKeyedService))
             throw new InvalidOperationException("Call AddConsensus once. Create further transports with their constructor.");
-        var node = ConsensusNode.AddTo(services);
-        services.AddSingleton(all => new ConsensusTransport(node.SystemOf(all), options));
+        ConsensusNode.AddTo(services, options);
         services.TryAddSingleton<TEngine>();
 
         // The TestKit replaces it. An engine that passes its tests must also start in production.

@@ -61,6 +61,8 @@ public sealed class UdpTransport : IExtension
         _recipientWatcher = system.SystemActorOf(RecipientWatcher.Props(_core.Recipients), "actor-udp-recipients");
         _streams = new StreamSender(_core.Services, _core.Recipients, _core.Outbound);
         RefuseStreams();
+        if (system.Settings.Setup.Get<EarlyMessages>() is { HasValue: true } early)
+            early.Value.RegisterWith(_core.Recipients);
         remoting?.Attach(_core);
         try
         {

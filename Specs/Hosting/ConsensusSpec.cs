@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ActorUdp.Configuration;
 using ActorUdp.Consensus;
 using ActorUdp.Security;
@@ -34,6 +35,57 @@ public sealed class ConsensusSpec
         await Task.WhenAll(a.StopAsync(), b.StopAsync());
         Assert.Equal(MessageResult.UnknownReplica, first.AtStop);
         Assert.Equal(MessageResult.Closed, first.Transport.Send(default, []));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Messages_that_arrive_before_the_engine_has_started_wait_for_it(bool hasTransport)
+    {
+        using IHost a = Build(services => services.AddConsensus<Engine>()), b = Build(services => services.AddConsensus<Engine>());
+        await a.StartAsync();
+        var sender = a.Services.GetRequiredService<ConsensusTransport>();
+
+        // The port is open before the transport exists, which is before the engine's constructor runs.
+        var node = UdpTransport.Get(b.Services.GetRequiredService<ActorSystem>());
+        if (hasTransport)
+            b.Services.GetRequiredService<ConsensusTransport>();
+        sender.Replicas.Add(1, 2, node.LocalAddress);
+        foreach (var traffic in Enum.GetValues<TrafficClass>())
+        {
+            for (byte number = 0; number < 3; number++)
+            {
+                Assert.Equal(MessageResult.Accepted, sender.Send(new MessageHeader(1, 1, 2, traffic), [number]));
+                await Eventually.Holds(() => sender.QueuedBytes(node.LocalAddress) == 0, () => "the message isn't acknowledged");
+            }
+        }
+        await b.StartAsync();
+
+        var engine = b.Services.GetRequiredService<Engine>();
+        await Eventually.Holds(() => engine.Messages.Count == 9, () => $"{engine.Messages.Count} of 9 messages arrived");
+        Assert.All(engine.Messages.GroupBy(message => message.Traffic), alike => Assert.Equal([0, 1, 2], alike.Select(m => m.Number)));
+        Assert.True(engine.Transport.Replicas.TryResolve(1, 1, out _));
+        await Task.WhenAll(a.StopAsync(), b.StopAsync());
+    }
+
+    [Fact]
+    public async Task A_replica_that_rejects_the_node_before_its_start_is_reported_to_the_engine_and_by_the_health_check()
+    {
+        using IHost a = Build(services => services.AddConsensus<Engine>(), ("ClusterId", "orders")),
+            b = Build(services => services.AddConsensus<Engine>(), ("ClusterId", "other"));
+        var engine = a.Services.GetRequiredService<Engine>();
+        var address = b.Services.GetRequiredService<ConsensusTransport>().LocalAddress;
+        engine.Transport.Replicas.Add(1, 2, address);
+        engine.Transport.Send(new MessageHeader(1, 1, 2, TrafficClass.Heartbeat), [1]);
+        await Assert.ThrowsAsync<PeerUnavailableException>(() => engine.Transport.Udp.ConnectAsync(address));
+
+        await a.StartAsync();
+
+        var health = (await a.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["actor-udp"];
+        Assert.StartsWith($"Replica 2 of shard 1 can't be reached: {address} rejected the connection", health.Description);
+        Assert.Equal(HealthStatus.Degraded, health.Status);
+        Assert.Equal(RejectReason.ClusterMismatch, (await engine.Unreachable.Task.WaitAsync(_patience)).Reject);
+        await a.StopAsync();
     }
 
     [Fact]
@@ -84,6 +136,10 @@ public sealed class ConsensusSpec
 
         public TaskCompletionSource Received { get; } = new();
 
+        public TaskCompletionSource<UnreachablePeer> Unreachable { get; } = new();
+
+        public ConcurrentQueue<(TrafficClass Traffic, int Number)> Messages { get; } = new();
+
         /// <summary>The result of a message to nobody while the engine stops.</summary>
         public MessageResult? AtStop { get; private set; }
 
@@ -95,11 +151,14 @@ public sealed class ConsensusSpec
             return Task.CompletedTask;
         }
 
-        public void OnMessages(in MessageBatch batch) => Received.TrySetResult();
-
-        public void OnUnreachable(UnreachablePeer peer)
+        public void OnMessages(in MessageBatch batch)
         {
+            foreach (var message in batch)
+                Messages.Enqueue((batch.Traffic, message.Payload[0]));
+            Received.TrySetResult();
         }
+
+        public void OnUnreachable(UnreachablePeer peer) => Unreachable.TrySetResult(peer);
 
         public bool AcceptsSnapshot(Snapshot snapshot) => false;
 

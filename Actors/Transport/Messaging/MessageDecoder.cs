@@ -17,6 +17,7 @@ namespace ActorUdp.Messaging;
 /// <param name="outbound">The links that replies use.</param>
 /// <param name="handlerLock">Taken while a handler runs; null: none.</param>
 internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipients, OutboundLinks outbound, Lock? handlerLock)
+    : IPausable
 {
     // Usually, only unreliable messages have headings without a number.
     private const int MaximumRecentHeadings = 16;
