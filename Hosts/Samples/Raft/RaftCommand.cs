@@ -42,7 +42,7 @@ internal static class RaftCommand
                 parsed.GetValue(kills) ?? 0);
             var reports = new List<RunReport>();
             foreach (var isGrpc in parsed.GetValue(versus) is null ? [false] : new[] { false, true })
-                reports.Add(await RunAsync(options with { IsGrpc = isGrpc }, interrupted).ConfigureAwait(false));
+                reports.Add(await RunAsync(options with { IsGrpc = isGrpc }, interrupted));
             return Conclusion.Print(reports) ? ExitCode.Success : ExitCode.Failure;
         });
         return command;
@@ -55,14 +55,13 @@ internal static class RaftCommand
         var index = new Option<int>("--index");
         var folder = new Option<string>("--folder") { Required = true };
         var grpc = new Option<bool>("--grpc");
-        var stop = new Option<int?>("--stop-at-part");
+        var stop = new Option<bool>("--stop-in-snapshot");
         var command = new Command("raft-node") { addresses, index, folder, grpc, stop };
         command.Hidden = true;
         command.Runs(json: null, async (parsed, _) =>
         {
             await StoreNode.RunAsync(
-                parsed.GetValue(addresses)!, parsed.GetValue(index), parsed.GetValue(folder)!, parsed.GetValue(grpc), parsed.GetValue(stop))
-                .ConfigureAwait(false);
+                parsed.GetValue(addresses)!, parsed.GetValue(index), parsed.GetValue(folder)!, parsed.GetValue(grpc), parsed.GetValue(stop));
             return ExitCode.Success;
         });
         return command;
@@ -72,7 +71,7 @@ internal static class RaftCommand
     {
         try
         {
-            return await new RaftRun(options, cancelled).RunAsync().ConfigureAwait(false);
+            return await new RaftRun(options, cancelled).RunAsync();
         }
         catch (NodeProcessException e)
         {

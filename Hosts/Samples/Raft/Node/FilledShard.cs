@@ -8,47 +8,39 @@ namespace ActorUdp.Samples.Raft.Node;
 internal sealed class FilledShard(EmbeddedKahunaNode node, int shard, long bytes)
 {
     private const int ValueLength = 64 * 1024;
-    private const int Parallel = 8;
 
-    private static readonly TimeSpan _patience = TimeSpan.FromMinutes(2);
-
-    /// <summary>Writes all keys. Tries again while the shard has no leader.</summary>
     public Task WriteAsync() => ForEachKeyAsync(async (key, value) =>
     {
         (var type, _, _) = await node.Kahuna.LocateAndTrySetKeyValue(
-            default, key, value, null, -1, KeyValueFlags.Set, 0, KeyValueDurability.Persistent, CancellationToken.None).ConfigureAwait(false);
-        return type == KeyValueResponseType.Set ? null : $"writing {key}: {type}";
+            default, key, value, null, -1, KeyValueFlags.Set, 0, KeyValueDurability.Persistent, CancellationToken.None);
+        return type == KeyValueResponseType.Set;
     });
 
     /// <summary>Reads all keys, and fails if one is missing or different.</summary>
     public Task VerifyAsync() => ForEachKeyAsync(async (key, value) =>
     {
         (var type, var entry) = await node.Kahuna.LocateAndTryGetValue(
-            default, key, -1, default, KeyValueDurability.Persistent, CancellationToken.None).ConfigureAwait(false);
-        if (type == KeyValueResponseType.DoesNotExist || (type == KeyValueResponseType.Get && !value.AsSpan().SequenceEqual(entry!.Value)))
-            throw new InvalidDataException($"{key} is {(type == KeyValueResponseType.Get ? "damaged" : "missing")} after the snapshot");
-        return type == KeyValueResponseType.Get ? null : $"reading {key}: {type}";
+            default, key, -1, default, KeyValueDurability.Persistent, CancellationToken.None);
+        if (type == KeyValueResponseType.DoesNotExist)
+            throw new InvalidDataException($"{key} is missing after the snapshot");
+        if (type == KeyValueResponseType.Get && !value.AsSpan().SequenceEqual(entry!.Value))
+            throw new InvalidDataException($"{key} is damaged after the snapshot");
+        return type == KeyValueResponseType.Get;
     });
 
-    /// <param name="attempt">Reads or writes a key. Returns the reason if it must be repeated, or null.</param>
-    private async Task ForEachKeyAsync(Func<string, byte[], Task<string?>> attempt)
+    private static string KeyOf(int number) => StoreNode.KeyOf("large", number);
+
+    /// <param name="request">Reads or writes a key. Returns false if it must be repeated.</param>
+    private Task ForEachKeyAsync(Func<string, byte[], Task<bool>> request)
     {
         var numbers = Enumerable.Range(0, int.MaxValue)
             .Where(number => HashPlacement.BucketOfKey(KeyOf(number), StoreNode.Shards) == shard - 1)
             .Take((int)(bytes / ValueLength));
-        await System.Threading.Tasks.Parallel.ForEachAsync(numbers, new ParallelOptions { MaxDegreeOfParallelism = Parallel }, async (number, _) =>
+        return Parallel.ForEachAsync(numbers, new ParallelOptions { MaxDegreeOfParallelism = 8 }, async (number, failed) =>
         {
             var value = new byte[ValueLength];
             new Random(number).NextBytes(value);
-            var started = Environment.TickCount64;
-            while (await attempt(KeyOf(number), value).ConfigureAwait(false) is { } problem)
-            {
-                if (Environment.TickCount64 - started > _patience.TotalMilliseconds)
-                    throw new TimeoutException(problem);
-                await Task.Delay(10, CancellationToken.None).ConfigureAwait(false);
-            }
-        }).ConfigureAwait(false);
+            await Retry.UntilAnsweredAsync(() => request(KeyOf(number), value), failed);
+        });
     }
-
-    private static string KeyOf(int number) => StoreNode.KeyOf("large", number);
 }

@@ -30,7 +30,7 @@ internal static class GrpcServer
         var server = builder.Build();
         server.MapGrpcRaftRoutes();
         server.MapGrpcKahunaRoutes();
-        await server.StartAsync().ConfigureAwait(false);
+        await server.StartAsync();
         return server;
     }
 }

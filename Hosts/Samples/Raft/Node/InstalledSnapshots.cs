@@ -1,31 +1,26 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 
 namespace ActorUdp.Samples.Raft.Node;
 
-/// <summary>The shards that this process has received from another replica as snapshots. The engine reports them only as metrics.</summary>
-internal sealed class InstalledSnapshots : IDisposable
+/// <summary>The engine reports an installed snapshot only as a metric.</summary>
+internal static class InstalledSnapshots
 {
-    private readonly MeterListener _listener = new();
-    private readonly ConcurrentDictionary<int, bool> _shards = new();
-
-    public InstalledSnapshots()
+    /// <param name="onInstalled">Gets the shard.</param>
+    public static MeterListener Listen(Action<int> onInstalled)
     {
-        _listener.InstrumentPublished = (instrument, listener) =>
+        var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
         {
             if (instrument is { Meter.Name: "Kommander", Name: "raft.snapshot.install_duration_ms" })
                 listener.EnableMeasurementEvents(instrument);
         };
-        _listener.SetMeasurementEventCallback<double>((_, _, tags, _) =>
+        listener.SetMeasurementEventCallback<double>((_, _, tags, _) =>
         {
-            var values = tags.ToArray().ToDictionary(tag => tag.Key, tag => tag.Value);
+            var values = tags.ToArray().ToDictionary();
             if (values["outcome"] is "installed")
-                _shards[(int)values["partition_id"]!] = true;
+                onInstalled((int)values["partition_id"]!);
         });
-        _listener.Start();
+        listener.Start();
+        return listener;
     }
-
-    public bool Contains(int shard) => _shards.ContainsKey(shard);
-
-    public void Dispose() => _listener.Dispose();
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using ActorUdp.Cli.Node;
+using ActorUdp.Cli.Processes;
 using ActorUdp.Samples.Raft.Transport;
 using Kahuna;
 using Kahuna.Server.Communication.Internode;
@@ -15,15 +16,10 @@ using Microsoft.Extensions.Logging.Console;
 
 namespace ActorUdp.Samples.Raft.Node;
 
-/// <summary>
-/// The process of one replica. It reads commands from stdin and writes events to stdout, as JSON objects, one per line. It ends when stdin
-/// ends.
-/// </summary>
+/// <summary>The process of one replica. It obeys <see cref="ProcessCommands"/>, and reports what happens as events.</summary>
 internal static class StoreNode
 {
     public const int Shards = 8;
-
-    private static readonly TextWriter _output = TextWriter.Synchronized(System.Console.Out);
 
     /// <summary>The name of a key.</summary>
     /// <remarks>
@@ -37,8 +33,8 @@ internal static class StoreNode
     /// <param name="index">The index of this replica.</param>
     /// <param name="folder">The folder for the data.</param>
     /// <param name="isGrpc">Whether the replicas use the engine's own transport. Clients always use ActorUdp.</param>
-    /// <param name="stopAtPart">The part of a snapshot at which the process waits to be killed, unless the last one comes earlier.</param>
-    public static async Task RunAsync(string[] addresses, int index, string folder, bool isGrpc, int? stopAtPart)
+    /// <param name="stopsInSnapshot">Whether the process reports the beginning of a snapshot, and waits to be killed.</param>
+    public static async Task RunAsync(string[] addresses, int index, string folder, bool isGrpc, bool stopsInSnapshot)
     {
         var address = PeerAddress.Parse(addresses[index]);
 
@@ -48,12 +44,13 @@ internal static class StoreNode
             .AddSimpleConsole(line => line.SingleLine = true)
             .Services.Configure<ConsoleLoggerOptions>(console => console.LogToStandardErrorThreshold = LogLevel.Trace));
         var calls = new PeerCalls();
-        var raftTransport = new UdpRaft(calls, addresses, index) { BeforeSnapshotPart = part => StopAtAsync(part, stopAtPart) };
+        var raftTransport = new UdpRaft(calls, addresses, index) { StopInSnapshot = stopsInSnapshot ? () => Tell("InSnapshot") : null };
         var configuration = new KahunaConfiguration { InterNodeGrpcScheme = GrpcServer.Scheme };
         var security = new RaftTransportSecurityOptions { RequireTls = false };
+        var grpcLog = loggers.CreateLogger<GrpcInterNodeCommunication>();
         await using var node = new EmbeddedKahunaNode(
             Options(address, index, folder, security),
-            isGrpc ? new GrpcInterNodeCommunication(configuration, security, loggers.CreateLogger<GrpcInterNodeCommunication>()) : UdpStore.Create(calls),
+            isGrpc ? new GrpcInterNodeCommunication(configuration, security, grpcLog) : UdpStore.Create(calls),
             isGrpc ? new GrpcCommunication() : raftTransport,
             new StaticDiscovery([.. addresses.Where((_, i) => i != index).Select(peer => new RaftNode(peer))]),
             loggers);
@@ -72,67 +69,39 @@ internal static class StoreNode
             if (isGrpc)
                 calls.Open(system);
             else
-                raftTransport.Open(system, node.Raft, loggers.CreateLogger<IRaft>());
-        }).ConfigureAwait(false);
+                raftTransport.Open(system, (RaftManager)node.Raft, Path.Combine(folder, "snapshots"), loggers.CreateLogger<IRaft>());
+        });
         if (isGrpc)
-            _ = await GrpcServer.StartAsync(address.Port, node, configuration).ConfigureAwait(false);
-        using var snapshots = new InstalledSnapshots();
-        Tell(new JsonObject { ["event"] = "Listening", ["address"] = addresses[index] });
+            _ = await GrpcServer.StartAsync(address.Port, node, configuration);
+        using var snapshots = InstalledSnapshots.Listen(shard => Tell("Installed", shard));
+
+        // Before the store adds its own handler, because the engine only awaits the last one.
+        node.Raft.OnLeaderChanged += (shard, leader) =>
+        {
+            var term = node.Raft.GetPartitionTerm(shard);
+            ProcessCommands.Tell(new() { ["event"] = "Leader", ["shard"] = shard, ["leader"] = leader, ["term"] = term });
+            return Task.FromResult(true);
+        };
 
         var started = StartAsync(node);
-        using var commands = new StreamReader(System.Console.OpenStandardInput());
-        while (await commands.ReadLineAsync().ConfigureAwait(false) is { } line)
-            _ = ObeyAsync((JsonObject)JsonNode.Parse(line)!, node, snapshots);
+        await new ProcessCommands()
+            .On("fill", command => Filled(command).WriteAsync())
+            .On("verify", command => Filled(command).VerifyAsync())
+            .On("shorten", command => ShortenLogAsync(node, (int)command["shard"]!))
+            .On("transfer", command => TransferAsync(node.Raft, (int)command["shard"]!, (string)command["to"]!))
+            .RunAsync();
+
         // A regular shutdown of the store would take long. Its data is as safe as after a crash.
         Environment.Exit(started.IsFaulted ? 1 : 0);
+
+        FilledShard Filled(JsonObject command) => new(node, (int)command["shard"]!, (long)command["bytes"]!);
     }
 
-    private static Task StopAtAsync(GrpcInstallSnapshotRequest part, int? stopAt)
+    private static async Task TransferAsync(IRaft raft, int shard, string to)
     {
-        if (stopAt is null || part.Data.IsEmpty || (part.ChunkIndex < stopAt && !part.IsLast))
-            return Task.CompletedTask;
-        Tell(new JsonObject { ["event"] = "InSnapshot" });
-        return Task.Delay(Timeout.Infinite);
-    }
-
-    private static async Task ObeyAsync(JsonObject command, EmbeddedKahunaNode node, InstalledSnapshots snapshots)
-    {
-        try
-        {
-            Tell(await AnswerAsync(command, node, snapshots).ConfigureAwait(false));
-        }
-        catch (Exception e)
-        {
-            Tell(new JsonObject { ["event"] = "Failed", ["text"] = e.Message });
-        }
-    }
-
-    private static async Task<JsonObject> AnswerAsync(JsonObject command, EmbeddedKahunaNode node, InstalledSnapshots snapshots)
-    {
-        var verb = (string)command["do"]!;
-        if (verb == "state")
-            return State(node.Raft, snapshots);
-        var shard = (int)command["shard"]!;
-        switch (verb)
-        {
-            case "fill":
-                await new FilledShard(node, shard, (long)command["bytes"]!).WriteAsync().ConfigureAwait(false);
-                break;
-            case "verify":
-                await new FilledShard(node, shard, (long)command["bytes"]!).VerifyAsync().ConfigureAwait(false);
-                break;
-            case "shorten":
-                await ShortenLogAsync(node, shard).ConfigureAwait(false);
-                break;
-            case "transfer":
-                var status = await node.Raft.TransferLeadershipAsync(shard, (string)command["to"]!).ConfigureAwait(false);
-                if (status != RaftOperationStatus.Success)
-                    throw new InvalidOperationException($"shard {shard} was not handed over: {status}");
-                break;
-            default:
-                throw new NotSupportedException($"a replica knows no command '{verb}'");
-        }
-        return new JsonObject { ["event"] = "Done" };
+        var status = await raft.TransferLeadershipAsync(shard, to);
+        if (status != RaftOperationStatus.Success)
+            throw new InvalidOperationException($"shard {shard} was not handed over: {status}");
     }
 
     /// <summary>
@@ -142,8 +111,8 @@ internal static class StoreNode
     private static async Task ShortenLogAsync(EmbeddedKahunaNode node, int shard)
     {
         var saved = node.Raft.GetCommitIndex(shard);
-        await node.FlushAsync().ConfigureAwait(false);
-        var checkpoint = await node.Raft.ReplicateCheckpoint(shard).ConfigureAwait(false);
+        await node.FlushAsync();
+        var checkpoint = await node.Raft.ReplicateCheckpoint(shard);
         if (!checkpoint.Success)
             throw new InvalidOperationException($"shard {shard} has no checkpoint: {checkpoint.Status}");
         (var status, _) = node.Raft.WalAdapter.CompactLogsOlderThan(shard, saved, int.MaxValue);
@@ -158,14 +127,14 @@ internal static class StoreNode
         try
         {
             // The engine waits for its logs and for leaders without a limit.
-            await node.StartAsync().WaitAsync(TimeSpan.FromSeconds(55)).ConfigureAwait(false);
-            Tell(new JsonObject { ["event"] = "Started" });
+            await node.StartAsync().WaitAsync(TimeSpan.FromSeconds(55));
+            Tell("Started");
         }
         catch (Exception e)
         {
             var shards = isRestored.Select(
                 (restored, shard) => $"shard {shard}: restored {restored}, leader {node.Raft.GetPartitionLeaderHint(shard) ?? "unknown"}");
-            await System.Console.Error.WriteLineAsync($"{e}\n{string.Join('\n', shards)}").ConfigureAwait(false);
+            await System.Console.Error.WriteLineAsync($"{e}\n{string.Join('\n', shards)}");
             Environment.Exit(1);
         }
     }
@@ -194,23 +163,5 @@ internal static class StoreNode
         RocksDbDirectReads = false,
     };
 
-    private static JsonObject State(IRaft raft, InstalledSnapshots snapshots) => new()
-    {
-        ["event"] = "State",
-        ["shards"] = new JsonArray(
-        [
-            .. Enumerable.Range(1, Shards).Select(shard => new JsonObject
-            {
-                ["leader"] = raft.GetPartitionLeaderHint(shard),
-                ["term"] = raft.GetPartitionTerm(shard),
-                ["fromSnapshot"] = snapshots.Contains(shard),
-            }),
-        ]),
-    };
-
-    private static void Tell(JsonObject happened)
-    {
-        _output.WriteLine(happened.ToJsonString());
-        _output.Flush();
-    }
+    private static void Tell(string name, int? shard = null) => ProcessCommands.Tell(new() { ["event"] = name, ["shard"] = shard });
 }

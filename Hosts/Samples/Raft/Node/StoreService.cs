@@ -41,7 +41,7 @@ internal static class StoreService
         var request = StoreMessages.ReadSetRequest(message);
         return StoreMessages.Write(await store.LocateAndTrySetKeyValue(
             request.Transaction, request.Key, request.Value, request.CompareValue, request.CompareRevision, request.Flags, request.ExpiresMs,
-            request.Durability, CancellationToken.None, request.Generation).ConfigureAwait(false));
+            request.Durability, CancellationToken.None, request.Generation));
     }
 
     private static async Task<byte[]> GetAsync(IKahuna store, byte[] message)
@@ -49,6 +49,6 @@ internal static class StoreService
         var request = StoreMessages.ReadGetRequest(message);
         return StoreMessages.Write(await store.LocateAndTryGetValue(
             request.Transaction, request.Key, request.Revision, request.ReadTimestamp, request.Durability, CancellationToken.None,
-            readMode: request.Mode).ConfigureAwait(false));
+            readMode: request.Mode));
     }
 }

@@ -14,33 +14,32 @@ internal sealed class RaftRun(RunOptions options, CancellationToken cancelled)
 
     private static readonly TimeSpan _warmUp = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan _reportInterval = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan _patience = TimeSpan.FromMinutes(5);
 
     /// <exception cref="Cli.Processes.NodeProcessException">A replica failed.</exception>
     public async Task<RunReport> RunAsync()
     {
         Note($"starts {StoreCluster.Replicas} replicas of {StoreNode.Shards} shards");
         using var cluster = new StoreCluster(options.IsGrpc, cancelled);
-        await using var client = await StoreClient.StartAsync().ConfigureAwait(false);
-        await cluster.StartAsync([.. Enumerable.Range(0, StoreCluster.Replicas)]).ConfigureAwait(false);
-        _ = await cluster.SettleAsync().ConfigureAwait(false);
+        await using var client = await StoreClient.StartAsync();
+        await cluster.StartAsync([.. Enumerable.Range(0, StoreCluster.Replicas)]);
+        _ = await cluster.SettleAsync();
 
         var workload = new Workload(cluster, client);
         using var stopped = CancellationTokenSource.CreateLinkedTokenSource(cancelled);
         var clients = Task.WhenAll(workload.RunAsync(stopped.Token), ReportProgressAsync(workload, stopped.Token));
         try
         {
-            await Task.Delay(_warmUp, cancelled).ConfigureAwait(false);
+            await Task.Delay(_warmUp, cancelled);
             Note($"measures writes for {Human.Duration(options.Load)}");
             var from = Stopwatch.GetTimestamp();
-            await Task.Delay(options.Load, cancelled).ConfigureAwait(false);
+            await Task.Delay(options.Load, cancelled);
             var until = Stopwatch.GetTimestamp();
 
-            var failover = await KillLeaderAsync(cluster, workload).ConfigureAwait(false);
-            (var rejoin, var elections) = await RejoinAsync(cluster).ConfigureAwait(false);
-            await stopped.CancelAsync().ConfigureAwait(false);
-            await clients.ConfigureAwait(false);
-            await workload.ReadAllAsync(cancelled).ConfigureAwait(false);
+            var failover = await KillLeaderAsync(cluster, workload);
+            (var rejoin, var elections) = await RejoinAsync(cluster);
+            await stopped.CancelAsync();
+            await clients;
+            await workload.ReadAllAsync(cancelled);
 
             var history = workload.History;
             Note($"checks {Human.Count(history.Count)} operations");
@@ -60,59 +59,55 @@ internal sealed class RaftRun(RunOptions options, CancellationToken cancelled)
         }
         finally
         {
-            await stopped.CancelAsync().ConfigureAwait(false);
-            await clients.ConfigureAwait(false);
+            await stopped.CancelAsync();
+            await clients;
         }
     }
 
     private async Task<TimeSpan> KillLeaderAsync(StoreCluster cluster, Workload workload)
     {
-        var shards = await cluster.SettleAsync().ConfigureAwait(false);
+        var shards = await cluster.SettleAsync();
         var most = shards.GroupBy(shard => shard.Leader).MaxBy(group => group.Count())!;
         Note($"kills node {most.Key + 1}, which leads {most.Count()} shards");
         cluster.Kill(most.Key);
         var killed = Stopwatch.GetTimestamp();
-        await workload.WhenWritableAsync(cancelled).ConfigureAwait(false);
+        await cluster.SettleAsync();
+        await workload.WriteAllAsync(cancelled);
         var failover = Stopwatch.GetElapsedTime(killed);
         Note($"all keys could be written again after {Human.Duration(failover)}; restarts node {most.Key + 1}");
-        await cluster.StartAsync(most.Key).ConfigureAwait(false);
+        await cluster.StartAsync(most.Key);
         return failover;
     }
 
     private async Task<(TimeSpan Rejoin, int Elections)> RejoinAsync(StoreCluster cluster)
     {
-        var shards = await cluster.SettleAsync().ConfigureAwait(false);
+        var shards = await cluster.SettleAsync();
         var follower = Enumerable.Range(0, StoreCluster.Replicas)
             .Where(replica => replica != shards[LargeShard - 1].Leader)
             .MinBy(replica => shards.Count(shard => shard.Leader == replica));
         Note($"kills node {follower + 1} and writes {Human.Bytes(options.SnapshotBytes)} to shard {LargeShard}");
         cluster.Kill(follower);
-        shards = await cluster.SettleAsync().ConfigureAwait(false);
+        shards = await cluster.SettleAsync();
         var leader = shards[LargeShard - 1].Leader;
-        await cluster.DoAsync(leader, "fill", _patience, ("shard", LargeShard), ("bytes", options.SnapshotBytes)).ConfigureAwait(false);
-        shards = await cluster.SettleAsync().ConfigureAwait(false);
-        await cluster.DoAsync(shards[LargeShard - 1].Leader, "shorten", _patience, ("shard", LargeShard)).ConfigureAwait(false);
+        await cluster.DoAsync(leader, "fill", ("shard", LargeShard), ("bytes", options.SnapshotBytes));
+        shards = await cluster.SettleAsync();
+        await cluster.DoAsync(shards[LargeShard - 1].Leader, "shorten", ("shard", LargeShard));
         for (var kill = 1; kill <= options.Kills && !options.IsGrpc; kill++)
         {
             Note($"starts node {follower + 1}, and kills it during its snapshot");
-            await cluster.KillInSnapshotAsync(follower, part: kill, _patience).ConfigureAwait(false);
+            await cluster.KillInSnapshotAsync(follower);
         }
         Note($"starts node {follower + 1}, which needs a snapshot");
         var started = Stopwatch.GetTimestamp();
-        await cluster.StartAsync(follower).ConfigureAwait(false);
-        while (!(await cluster.StateAsync(follower).ConfigureAwait(false)).IsFromSnapshot[LargeShard - 1])
-        {
-            if (Stopwatch.GetElapsedTime(started) > _patience)
-                throw new CommandException($"node {follower + 1} got no snapshot within {Human.Duration(_patience)}");
-            await Task.Delay(100, cancelled).ConfigureAwait(false);
-        }
+        await cluster.StartAsync(follower);
+        await cluster.WhenInstalledAsync(follower, LargeShard);
         var rejoin = Stopwatch.GetElapsedTime(started);
-        var after = await cluster.SettleAsync().ConfigureAwait(false);
+        var after = await cluster.SettleAsync();
         var elections = shards.Zip(after).Count(pair => pair.First.Term != pair.Second.Term);
 
         Note($"the snapshot was installed after {Human.Duration(rejoin)}; node {follower + 1} takes over shard {LargeShard}, and its data is read");
-        await cluster.DoAsync(after[LargeShard - 1].Leader, "transfer", _patience, ("shard", LargeShard), ("to", cluster.Addresses[follower])).ConfigureAwait(false);
-        await cluster.DoAsync(follower, "verify", _patience, ("shard", LargeShard), ("bytes", options.SnapshotBytes)).ConfigureAwait(false);
+        await cluster.DoAsync(after[LargeShard - 1].Leader, "transfer", ("shard", LargeShard), ("to", cluster.Addresses[follower]));
+        await cluster.DoAsync(follower, "verify", ("shard", LargeShard), ("bytes", options.SnapshotBytes));
         return (rejoin, elections);
     }
 
@@ -122,7 +117,7 @@ internal sealed class RaftRun(RunOptions options, CancellationToken cancelled)
         var last = 0;
         try
         {
-            while (await timer.WaitForNextTickAsync(stopped).ConfigureAwait(false))
+            while (await timer.WaitForNextTickAsync(stopped))
             {
                 var count = workload.Count;
                 Note($"{Human.Count(count)} operations, {Human.PerSecond(count - last, _reportInterval):0}/s");

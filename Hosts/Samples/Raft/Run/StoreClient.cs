@@ -22,7 +22,7 @@ internal sealed class StoreClient : IAsyncDisposable
     {
         var calls = new PeerCalls();
         var options = new HostOptions { DefaultName = "clients", Listen = PeerAddress.Parse("127.0.0.1:0") };
-        return new StoreClient(calls, await HostSystem.StartAsync(options, calls.Open).ConfigureAwait(false));
+        return new StoreClient(calls, await HostSystem.StartAsync(options, calls.Open));
     }
 
     /// <returns>Whether the write was confirmed. Otherwise it may have happened, or may still happen.</returns>
@@ -30,15 +30,14 @@ internal sealed class StoreClient : IAsyncDisposable
     {
         var bytes = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, value);
-        var answer = await CallAsync(replica, StoreService.Set, StoreMessages.Write(new SetRequest { Key = key, Value = bytes }), limit)
-            .ConfigureAwait(false);
+        var answer = await CallAsync(replica, StoreService.Set, StoreMessages.Write(new SetRequest { Key = key, Value = bytes }), limit);
         return answer is not null && StoreMessages.ReadSetAnswer(answer).Type == KeyValueResponseType.Set;
     }
 
     /// <returns>Whether there was an answer, and the value. The value is null if the key doesn't exist.</returns>
     public async Task<(bool IsAnswered, long? Value)> ReadAsync(string replica, string key, TimeSpan limit)
     {
-        var answer = await CallAsync(replica, StoreService.Get, StoreMessages.Write(new GetRequest { Key = key }), limit).ConfigureAwait(false);
+        var answer = await CallAsync(replica, StoreService.Get, StoreMessages.Write(new GetRequest { Key = key }), limit);
         if (answer is null)
             return (false, null);
         (var type, var entry) = StoreMessages.ReadGetAnswer(answer);
@@ -57,7 +56,7 @@ internal sealed class StoreClient : IAsyncDisposable
         using var cancelled = new CancellationTokenSource(limit);
         try
         {
-            return await _calls.CallAsync(replica, ChannelKind.Ordinary, service, request, cancelled.Token).ConfigureAwait(false);
+            return await _calls.CallAsync(replica, ChannelKind.Ordinary, service, request, cancelled.Token);
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {

@@ -1,7 +1,9 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using ActorUdp.Cli.Processes;
+using ActorUdp.Samples.Raft.Node;
 
 namespace ActorUdp.Samples.Raft.Run;
 
@@ -11,6 +13,7 @@ internal sealed class StoreCluster : IDisposable
     public const int Replicas = 3;
 
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan _longPatience = TimeSpan.FromMinutes(5);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("actorudp-raft-").FullName;
     private readonly NodeProcess?[] _processes = new NodeProcess?[Replicas];
@@ -30,23 +33,19 @@ internal sealed class StoreCluster : IDisposable
     public int[] Running => [.. Enumerable.Range(0, Replicas).Where(i => _processes[i] is not null)];
 
     /// <summary>Starts replicas and waits until they take part in all shards.</summary>
-    public async Task StartAsync(params int[] replicas)
-    {
-        await Task.WhenAll(replicas.Select(async replica =>
-        {
-            var process = Launch(replica);
-            await process.WaitAsync(0, e => e.Is("Listening"), _patience, "listens", _cancelled).ConfigureAwait(false);
-            await process.WaitAsync(0, e => e.Is("Started"), _patience, "has started", _cancelled).ConfigureAwait(false);
-        })).ConfigureAwait(false);
-    }
+    public Task StartAsync(params int[] replicas) => Task.WhenAll(replicas.Select(replica =>
+        Launch(replica).WaitAsync(0, e => e.Is("Started"), 2 * _patience, "has started", _cancelled)));
 
-    /// <summary>Starts a replica that needs a snapshot, and kills it when a part of the snapshot arrives.</summary>
-    public async Task KillInSnapshotAsync(int replica, int part, TimeSpan limit)
+    /// <summary>Starts a replica that needs a snapshot, and kills it when that has begun.</summary>
+    public async Task KillInSnapshotAsync(int replica)
     {
-        var process = Launch(replica, "--stop-at-part", $"{part}");
-        await process.WaitAsync(0, e => e.Is("InSnapshot"), limit, "receives a snapshot", _cancelled).ConfigureAwait(false);
+        var process = Launch(replica, "--stop-in-snapshot");
+        await process.WaitAsync(0, e => e.Is("InSnapshot"), _longPatience, "receives a snapshot", _cancelled);
         Kill(replica);
     }
+
+    public Task WhenInstalledAsync(int replica, int shard) =>
+        _processes[replica]!.WaitAsync(0, e => Is(e, "Installed", shard), _longPatience, "has installed a snapshot", _cancelled);
 
     /// <summary>Kills the process of a replica with SIGKILL.</summary>
     public void Kill(int replica)
@@ -55,34 +54,26 @@ internal sealed class StoreCluster : IDisposable
         _processes[replica] = null;
     }
 
-    /// <summary>Returns the state of the shards, according to a replica.</summary>
-    public async Task<ReplicaState> StateAsync(int replica)
-    {
-        var state = await AskAsync(replica, "state", "State", _patience).ConfigureAwait(false);
-        return new ReplicaState(
-            [.. state.Items("shards").Select(shard => new ShardState(Array.IndexOf(Addresses, (string?)shard["leader"]), (long)shard["term"]!))],
-            [.. state.Items("shards").Select(shard => (bool)shard["fromSnapshot"]!)]);
-    }
-
     /// <summary>Waits until all running replicas agree on the leader of each shard.</summary>
     /// <returns>The shards.</returns>
     public async Task<ShardState[]> SettleAsync()
     {
-        var started = Environment.TickCount64;
+        var started = Stopwatch.GetTimestamp();
         while (true)
         {
-            var states = await Task.WhenAll(Running.Select(StateAsync)).ConfigureAwait(false);
-            if (states.All(s => s.Shards.SequenceEqual(states[0].Shards)) && states[0].Shards.All(s => Running.Contains(s.Leader)))
-                return states[0].Shards;
-            if (Environment.TickCount64 - started > _patience.TotalMilliseconds)
-                throw new NodeProcessException("the replicas did not agree on the leaders of all shards within a minute");
-            await Task.Delay(200, _cancelled).ConfigureAwait(false);
+            var running = Running.Select(replica => (Process: _processes[replica]!, _processes[replica]!.Mark)).ToArray();
+            var views = Array.ConvertAll(running, replica => ShardsOf(replica.Process));
+            if (views.All(view => view.SequenceEqual(views[0])) && views[0].All(shard => Running.Contains(shard.Leader)))
+                return views[0];
+            var left = _patience - Stopwatch.GetElapsedTime(started);
+            await await Task.WhenAny(running.Select(replica =>
+                replica.Process.WaitAsync(replica.Mark, e => e.Is("Leader"), left, "agrees on all leaders", _cancelled)));
         }
     }
 
     /// <summary>Runs a command in the process of a replica, and waits until it is done.</summary>
-    public async Task DoAsync(int replica, string command, TimeSpan limit, params (string Key, JsonNode Value)[] arguments) =>
-        _ = await AskAsync(replica, command, "Done", limit, arguments).ConfigureAwait(false);
+    public Task DoAsync(int replica, string command, params (string Key, JsonNode Value)[] arguments) =>
+        _processes[replica]!.AskAsync(command, _longPatience, _cancelled, arguments);
 
     public void Dispose()
     {
@@ -90,6 +81,8 @@ internal sealed class StoreCluster : IDisposable
             process?.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
+
+    private static bool Is(ProcessEvent happened, string name, int shard) => happened.Is(name) && happened.Number("shard") == shard;
 
     private static string[] FreeAddresses()
     {
@@ -118,13 +111,14 @@ internal sealed class StoreCluster : IDisposable
         return _processes[replica] = NodeProcess.Start($"node {replica + 1}", NodeProcess.ProgramOf<StoreCluster>(arguments));
     }
 
-    private async Task<ProcessEvent> AskAsync(int replica, string command, string answer, TimeSpan limit, params (string Key, JsonNode Value)[] arguments)
-    {
-        var process = _processes[replica]!;
-        var mark = process.Mark;
-        process.Do(command, arguments);
-        var happened = await process.WaitAsync(
-            mark, e => e.Is(answer) || e.Is("Failed"), limit, $"has done '{command}'", _cancelled).ConfigureAwait(false);
-        return happened.Is(answer) ? happened : throw new NodeProcessException($"{process.Name}: {happened.Text("text")}");
-    }
+    private ShardState[] ShardsOf(NodeProcess process) =>
+    [
+        .. Enumerable.Range(1, StoreNode.Shards).Select(shard => process.Events(e => Is(e, "Leader", shard)) is [.., var last]
+            ? new ShardState(Array.IndexOf(Addresses, last.Text("leader")), last.Number("term"))
+            : new ShardState(Leader: -1, Term: 0)),
+    ];
 }
+
+/// <param name="Leader">The number of the leading replica. -1 if it is unknown.</param>
+/// <param name="Term">The number of the term. Each election begins a new one.</param>
+internal sealed record ShardState(int Leader, long Term);

@@ -15,7 +15,6 @@ internal sealed class Workload(StoreCluster cluster, StoreClient client)
     private const int ProbeClient = Clients;
 
     private static readonly TimeSpan _limit = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(20);
 
     private readonly ConcurrentQueue<Operation> _history = new();
     private long _lastValue;
@@ -33,24 +32,16 @@ internal sealed class Workload(StoreCluster cluster, StoreClient client)
         while (!stopped.IsCancellationRequested)
         {
             var key = KeyOf(random.Next(Keys));
-            if (!await (random.Next(2) == 0 ? WriteAsync(number, key) : ReadAsync(number, key)).ConfigureAwait(false))
-                await Task.Delay(_pause, CancellationToken.None).ConfigureAwait(false);
+            if (!await (random.Next(2) == 0 ? WriteAsync(number, key) : ReadAsync(number, key)))
+                await Task.Delay(Retry.Pause, CancellationToken.None);
         }
     }, CancellationToken.None)));
 
-    /// <summary>Waits until each key can be written again.</summary>
-    public Task WhenWritableAsync(CancellationToken cancelled) => Task.WhenAll(Enumerable.Range(0, Keys).Select(async key =>
-    {
-        while (!await WriteAsync(ProbeClient, KeyOf(key)).ConfigureAwait(false))
-            await Task.Delay(_pause, cancelled).ConfigureAwait(false);
-    }));
+    /// <summary>Writes each key once more.</summary>
+    public Task WriteAllAsync(CancellationToken cancelled) => ForEachKeyAsync(WriteAsync, cancelled);
 
     /// <summary>Reads each key once more. Writes that the store confirmed must be there.</summary>
-    public Task ReadAllAsync(CancellationToken cancelled) => Task.WhenAll(Enumerable.Range(0, Keys).Select(async key =>
-    {
-        while (!await ReadAsync(ProbeClient, KeyOf(key)).ConfigureAwait(false))
-            await Task.Delay(_pause, cancelled).ConfigureAwait(false);
-    }));
+    public Task ReadAllAsync(CancellationToken cancelled) => ForEachKeyAsync(ReadAsync, cancelled);
 
     /// <summary>Returns the latencies of the confirmed writes that started between two timestamps of <see cref="Stopwatch"/>.</summary>
     public LongHistogram WriteLatencies(long from, long until)
@@ -63,13 +54,16 @@ internal sealed class Workload(StoreCluster cluster, StoreClient client)
 
     private static string KeyOf(int number) => StoreNode.KeyOf("key", number);
 
+    private static Task ForEachKeyAsync(Func<int, string, Task<bool>> request, CancellationToken cancelled) => Task.WhenAll(
+        Enumerable.Range(0, Keys).Select(key => Retry.UntilAnsweredAsync(() => request(ProbeClient, KeyOf(key)), cancelled)));
+
     private string AnyReplica() => cluster.Addresses[Random.Shared.GetItems(cluster.Running, 1)[0]];
 
     private async Task<bool> WriteAsync(int number, string key)
     {
         var value = Interlocked.Increment(ref _lastValue);
         var started = Stopwatch.GetTimestamp();
-        var isConfirmed = await client.WriteAsync(AnyReplica(), key, value, _limit).ConfigureAwait(false);
+        var isConfirmed = await client.WriteAsync(AnyReplica(), key, value, _limit);
         Record(number, key, isWrite: true, value, started, isConfirmed);
         return isConfirmed;
     }
@@ -77,7 +71,7 @@ internal sealed class Workload(StoreCluster cluster, StoreClient client)
     private async Task<bool> ReadAsync(int number, string key)
     {
         var started = Stopwatch.GetTimestamp();
-        (var isAnswered, var value) = await client.ReadAsync(AnyReplica(), key, _limit).ConfigureAwait(false);
+        (var isAnswered, var value) = await client.ReadAsync(AnyReplica(), key, _limit);
         Record(number, key, isWrite: false, value, started, isAnswered);
         return isAnswered;
     }

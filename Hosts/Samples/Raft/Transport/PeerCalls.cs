@@ -51,10 +51,10 @@ internal sealed class PeerCalls
             var message = new byte[NumberLength + request.Length];
             BinaryPrimitives.WriteInt64LittleEndian(message, number);
             request.CopyTo(message, NumberLength);
-            var result = await channel.SendOwnedAsync(message, cancellationToken).ConfigureAwait(false);
+            var result = await channel.SendOwnedAsync(message, cancellationToken);
             if (result != SendResult.Accepted)
                 throw new IOException($"a request to {peer} was not sent: {result}");
-            return await answer.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+            return await answer.Task.WaitAsync(cancellationToken);
         }
         finally
         {
@@ -70,13 +70,13 @@ internal sealed class PeerCalls
         byte[] answer;
         try
         {
-            answer = [.. number, 0, .. await handler(request).ConfigureAwait(false)];
+            answer = [.. number, 0, .. await handler(request)];
         }
         catch (Exception e)
         {
             answer = [.. number, 1, .. Encoding.UTF8.GetBytes(e.Message)];
         }
-        await answers.SendOwnedAsync(answer).ConfigureAwait(false);
+        await answers.SendOwnedAsync(answer);
     }
 
     private PeerChannel ChannelTo(string peer, ChannelKind kind, string service) =>

@@ -9,11 +9,9 @@ internal static class RaftMessages
     public static GrpcBatchRequestsRequestItem Convert(HandshakeRequest request) => new()
     {
         Type = GrpcBatchRequestsRequestType.Handshake,
-        Handshake = ConvertCall(request),
+        Handshake =
+            new() { NodeId = request.NodeId, Partition = request.Partition, MaxLogId = request.MaxLogId, Endpoint = request.Endpoint },
     };
-
-    public static GrpcHandshakeRequest ConvertCall(HandshakeRequest request) =>
-        new() { NodeId = request.NodeId, Partition = request.Partition, MaxLogId = request.MaxLogId, Endpoint = request.Endpoint };
 
     public static GrpcBatchRequestsRequestItem Convert(VoteRequest request) => new()
     {
@@ -125,34 +123,6 @@ internal static class RaftMessages
         GrpcBatchRequestsRequestType.TransferLeadershipSuggestion => message.TransferLeadershipSuggestion.Partition,
         GrpcBatchRequestsRequestType.Reseed => message.Reseed.Partition,
         _ => throw new NotSupportedException($"the engine sent an unknown message: {message.Type}"),
-    };
-
-    public static GrpcInstallSnapshotRequest Convert(SnapshotRequest request) => new()
-    {
-        SessionId = request.SessionId,
-        PartitionId = request.PartitionId,
-        SnapshotIndex = request.SnapshotIndex,
-        FollowerEndpoint = request.FollowerEndpoint,
-        ChunkIndex = request.ChunkIndex,
-        IsLast = request.IsLast,
-        Data = UnsafeByteOperations.UnsafeWrap(request.Data),
-        Kind = (int)request.Kind,
-        LeaderTerm = request.LeaderTerm,
-        LeaderEndpoint = request.LeaderEndpoint,
-        LastIncludedTerm = request.LastIncludedTerm,
-        SnapshotChecksum = request.SnapshotChecksum,
-        Forced = request.Forced,
-        InstallPolling = request.InstallPolling,
-        StatusQuery = request.StatusQuery,
-    };
-
-    public static SnapshotResponse Convert(GrpcInstallSnapshotResponse answer) => new((SnapshotInstallOutcome)answer.Outcome)
-    {
-        InstallSessionId = answer.InstallSessionId,
-        InstallIndex = answer.InstallIndex,
-        InstallLeaderTerm = answer.InstallLeaderTerm,
-        InstallLeaderEndpoint = answer.InstallLeaderEndpoint,
-        InstallProgress = answer.InstallProgress,
     };
 
     private static GrpcBatchRequestsRequestItem Convert(StepDownNoticeRequest request) => new()

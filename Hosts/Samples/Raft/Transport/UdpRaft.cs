@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Threading.Channels;
 using ActorUdp.Consensus;
 using ActorUdp.Samples.Raft.Node;
@@ -9,55 +10,50 @@ using Kommander.Communication;
 using Kommander.Communication.Grpc;
 using Kommander.Data;
 using Microsoft.Extensions.Logging;
+using Gossip = Kommander.Gossip;
 
 namespace ActorUdp.Samples.Raft.Transport;
 
-/// <summary>
-/// Carries the engine's messages over ActorUdp. Heartbeats, votes and acknowledgements have a higher priority than logs. The engine sends
-/// snapshots in parts and needs an answer to each, so they are requests on a bulk channel.
-/// </summary>
-/// <param name="calls">Carries requests.</param>
+/// <summary>Connects the engine to ActorUdp. Heartbeats, votes and acknowledgements overtake logs, and logs overtake snapshots.</summary>
+/// <param name="calls">Carries the engine's requests that need an answer.</param>
 /// <param name="nodes">The addresses of all nodes. Each has a replica of each shard.</param>
 /// <param name="self">The index of this node.</param>
 internal sealed class UdpRaft(PeerCalls calls, string[] nodes, int self) : ICommunication, IConsensusHandler
 {
     private readonly Channel<GrpcBatchRequestsRequest> _received =
-        System.Threading.Channels.Channel.CreateUnbounded<GrpcBatchRequestsRequest>(new UnboundedChannelOptions { SingleReader = true });
+        System.Threading.Channels.Channel.CreateUnbounded<GrpcBatchRequestsRequest>(new() { SingleReader = true });
+    private readonly EngineSnapshots _snapshots = new();
+    private ConsensusTransport _transport = null!;
+    private RaftManager _raft = null!;
 
-    private ConsensusTransport? _messages;
+    /// <summary>For the run: called when a snapshot begins, which is then never installed. Null: snapshots are installed.</summary>
+    public Action? StopInSnapshot { get; init; }
 
-    /// <summary>Awaited before the engine gets a part of a snapshot.</summary>
-    public required Func<GrpcInstallSnapshotRequest, Task> BeforeSnapshotPart { get; init; }
-
-    /// <summary>Starts the transport and receives requests and messages for a node.</summary>
-    /// <remarks>
-    /// The engine's own service handles the messages, because some of its handlers aren't public. It reads all messages from one stream, as
-    /// with its own transport.
-    /// </remarks>
-    public void Open(ActorSystem system, IRaft raft, ILogger<IRaft> logger)
+    public void Open(ActorSystem system, RaftManager raft, string snapshotFolder, ILogger<IRaft> logger)
     {
-        var service = new RaftService(raft, logger);
-        _ = service.BatchRequests(new MessageReader(_received.Reader), NoAnswers.Instance, LocalCall.Context);
-        Answer<GrpcHandshakeRequest, GrpcHandshakeResponse>(service.Handshake, GrpcHandshakeRequest.Parser);
-        Answer<GrpcPingRequest, GrpcPingResponse>(service.Ping, GrpcPingRequest.Parser);
-        Answer<GrpcPingReqRequest, GrpcPingReqResponse>(service.PingReq, GrpcPingReqRequest.Parser);
-        Answer<GrpcGetReadIndexRequest, GrpcGetReadIndexResponse>(service.GetReadIndex, GrpcGetReadIndexRequest.Parser);
-        Answer<GrpcInstallSnapshotRequest, GrpcInstallSnapshotResponse>(
-            async (part, call) =>
-            {
-                await BeforeSnapshotPart(part).ConfigureAwait(false);
-                return await service.InstallSnapshot(part, call).ConfigureAwait(false);
-            },
-            GrpcInstallSnapshotRequest.Parser);
+        _raft = raft;
 
-        // Requests start first. The engine repeats messages that arrive too early, but waits 15 s for the answer to a part of a snapshot.
+        // The last part of a snapshot is answered when all of it is installed.
+        raft.Configuration.SnapshotChunkAckTimeout = raft.Configuration.SnapshotTransferStepTimeout;
+
+        // The engine's own service takes the messages, because some of its handlers aren't public.
+        var stream = new LocalStream(_received.Reader);
+        _ = new RaftService(raft, logger).BatchRequests(stream, stream, LocalCall.Context);
+        Answer<HandshakeRequest, HandshakeResponse>(async request =>
+        {
+            await raft.Handshake(request);
+            return new(raft.GetLocalNodeId(), raft.WalAdapter.GetMaxLog(request.Partition), raft.GetLocalEndpoint());
+        });
+        Answer<Gossip.PingRequest, Gossip.PingResponse>(request => Task.FromResult(raft.ReceivePing(request)));
+        Answer<Gossip.PingReqRequest, Gossip.PingReqResponse>(request => raft.ReceivePingReq(request));
+        Answer<GetReadIndexRequest, GetReadIndexResponse>(request => raft.ReceiveGetReadIndex(request).AsTask());
         calls.Open(system);
-        _messages = new ConsensusTransport(system, this);
+        _transport = new ConsensusTransport(system, this, new() { SnapshotFolder = snapshotFolder });
         foreach (var node in nodes.Where((_, i) => i != self))
         {
             // The engine uses shard 0 for itself.
             for (ulong shard = 0; shard <= StoreNode.Shards; shard++)
-                _messages.Replicas.Add(shard, ReplicaAt(node), PeerAddress.Parse(node));
+                _transport.Replicas.Add(shard, ReplicaAt(node), PeerAddress.Parse(node));
         }
     }
 
@@ -74,175 +70,110 @@ internal sealed class UdpRaft(PeerCalls calls, string[] nodes, int self) : IComm
         // The engine detects missing heartbeats itself.
     }
 
-    // This engine doesn't send its snapshots through the consensus transport.
-    public bool AcceptsSnapshot(Snapshot snapshot) => false;
-
-    public ValueTask OnSnapshotAsync(ReceivedSnapshot snapshot, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
-
-    public async Task<HandshakeResponse> Handshake(RaftManager manager, RaftNode node, HandshakeRequest request)
+    public bool AcceptsSnapshot(Snapshot snapshot)
     {
-        var answer = await CallAsync(
-            node, ChannelKind.Control, RaftMessages.ConvertCall(request), GrpcHandshakeResponse.Parser, manager.Configuration.LeadershipConfirmationTimeout)
-            .ConfigureAwait(false);
-        return new HandshakeResponse(answer.NodeId, answer.MaxLogId, answer.Endpoint);
+        StopInSnapshot?.Invoke();
+        return true;
     }
 
-    public Task<RequestVotesResponse> RequestVotes(RaftManager manager, RaftNode node, RequestVotesRequest request)
+    public async ValueTask OnSnapshotAsync(ReceivedSnapshot snapshot, CancellationToken cancellationToken)
     {
-        Send(node, RaftMessages.Convert(request));
-        return Task.FromResult(new RequestVotesResponse());
+        if (StopInSnapshot is not null)
+            await Task.Delay(Timeout.Infinite, cancellationToken);
+        await EngineSnapshots.InstallAsync(_raft, snapshot, cancellationToken);
     }
 
-    public Task<VoteResponse> Vote(RaftManager manager, RaftNode node, VoteRequest request)
-    {
-        Send(node, RaftMessages.Convert(request));
-        return Task.FromResult(new VoteResponse());
-    }
+    public Task<SnapshotResponse> SendInstallSnapshot(RaftManager raft, RaftNode node, SnapshotRequest part, CancellationToken token) =>
+        _snapshots.SendAsync(_transport, ReplicaAt(nodes[self]), ReplicaAt(node.Endpoint), part, token);
 
-    public Task<AppendLogsResponse> AppendLogs(RaftManager manager, RaftNode node, AppendLogsRequest request)
-    {
-        Send(node, RaftMessages.Convert(request));
-        return Task.FromResult(new AppendLogsResponse());
-    }
+    public Task<RequestVotesResponse> RequestVotes(RaftManager raft, RaftNode node, RequestVotesRequest request) =>
+        SendAsync<RequestVotesResponse>(node, RaftMessages.Convert(request));
 
-    public Task<CompleteAppendLogsResponse> CompleteAppendLogs(RaftManager manager, RaftNode node, CompleteAppendLogsRequest request)
-    {
-        Send(node, RaftMessages.Convert(request));
-        return Task.FromResult(new CompleteAppendLogsResponse());
-    }
+    public Task<VoteResponse> Vote(RaftManager raft, RaftNode node, VoteRequest request) =>
+        SendAsync<VoteResponse>(node, RaftMessages.Convert(request));
 
-    public Task<BatchRequestsResponse> BatchRequests(RaftManager manager, RaftNode node, BatchRequestsRequest request)
-    {
-        foreach (var item in request.Requests ?? [])
-            Send(node, RaftMessages.Convert(item));
-        return Task.FromResult(new BatchRequestsResponse());
-    }
+    public Task<AppendLogsResponse> AppendLogs(RaftManager raft, RaftNode node, AppendLogsRequest request) =>
+        SendAsync<AppendLogsResponse>(node, RaftMessages.Convert(request));
 
-    public async Task<Kommander.Gossip.PingResponse> SendPing(
-        RaftManager manager, RaftNode node, Kommander.Gossip.PingRequest request, CancellationToken cancellationToken = default)
-    {
-        var ping = new GrpcPingRequest { SenderEndpoint = request.SenderEndpoint };
-        try
-        {
-            var answer = await CallAsync(
-                node, ChannelKind.Control, ping, GrpcPingResponse.Parser, manager.Configuration.PingTimeout, cancellationToken).ConfigureAwait(false);
-            return new Kommander.Gossip.PingResponse(answer.Alive, answer.Incarnation);
-        }
-        catch (Exception e) when (IsUnreachable(e))
-        {
-            return new Kommander.Gossip.PingResponse(false, 0);
-        }
-    }
+    public Task<CompleteAppendLogsResponse> CompleteAppendLogs(RaftManager raft, RaftNode node, CompleteAppendLogsRequest request) =>
+        SendAsync<CompleteAppendLogsResponse>(node, RaftMessages.Convert(request));
 
-    public async Task<Kommander.Gossip.PingReqResponse> SendPingReq(
-        RaftManager manager, RaftNode node, Kommander.Gossip.PingReqRequest request, CancellationToken cancellationToken = default)
-    {
-        var ping = new GrpcPingReqRequest { SenderEndpoint = request.SenderEndpoint, TargetEndpoint = request.TargetEndpoint };
-        try
-        {
-            var answer = await CallAsync(
-                node, ChannelKind.Control, ping, GrpcPingReqResponse.Parser, manager.Configuration.PingTimeout * 2, cancellationToken).ConfigureAwait(false);
-            return new Kommander.Gossip.PingReqResponse(answer.Reached);
-        }
-        catch (Exception e) when (IsUnreachable(e))
-        {
-            return new Kommander.Gossip.PingReqResponse(false);
-        }
-    }
+    public Task<BatchRequestsResponse> BatchRequests(RaftManager raft, RaftNode node, BatchRequestsRequest request) =>
+        SendAsync<BatchRequestsResponse>(node, (request.Requests ?? []).Select(RaftMessages.Convert));
 
-    public async Task<GetReadIndexResponse> GetReadIndex(
-        RaftManager manager, RaftNode node, GetReadIndexRequest request, CancellationToken cancellationToken = default)
-    {
-        var index = new GrpcGetReadIndexRequest { PartitionId = request.PartitionId };
-        try
-        {
-            var answer = await CallAsync(
-                node, ChannelKind.Control, index, GrpcGetReadIndexResponse.Parser, manager.Configuration.LeadershipConfirmationTimeout, cancellationToken)
-                .ConfigureAwait(false);
-            return new GetReadIndexResponse(answer.Success, answer.ReadIndex);
-        }
-        catch (Exception e) when (IsUnreachable(e))
-        {
-            return new GetReadIndexResponse(false);
-        }
-    }
+    public Task<HandshakeResponse> Handshake(RaftManager raft, RaftNode node, HandshakeRequest request) =>
+        CallAsync(node, request, new HandshakeResponse(), raft.Configuration.LeadershipConfirmationTimeout, CancellationToken.None);
 
-    public async Task<SnapshotResponse> SendInstallSnapshot(
-        RaftManager manager, RaftNode node, SnapshotRequest request, CancellationToken cancellationToken = default)
-    {
-        try
-        {
-            return RaftMessages.Convert(await CallAsync(
-                node, ChannelKind.Bulk, RaftMessages.Convert(request), GrpcInstallSnapshotResponse.Parser, manager.Configuration.SnapshotChunkAckTimeout,
-                cancellationToken).ConfigureAwait(false));
-        }
-        catch (Exception e) when (IsUnreachable(e))
-        {
-            return new SnapshotResponse(false);
-        }
-    }
+    public Task<Gossip.PingResponse> SendPing(RaftManager raft, RaftNode node, Gossip.PingRequest request, CancellationToken token) =>
+        CallAsync(node, request, new Gossip.PingResponse(Alive: false, 0), raft.Configuration.PingTimeout, token);
+
+    public Task<Gossip.PingReqResponse> SendPingReq(RaftManager raft, RaftNode node, Gossip.PingReqRequest request, CancellationToken token) =>
+        CallAsync(node, request, new Gossip.PingReqResponse(Reached: false), raft.Configuration.PingTimeout * 2, token);
+
+    public Task<GetReadIndexResponse> GetReadIndex(
+        RaftManager raft, RaftNode node, GetReadIndexRequest request, CancellationToken token) =>
+        CallAsync(node, request, new GetReadIndexResponse(Success: false), raft.Configuration.LeadershipConfirmationTimeout, token);
 
     // The members of this cluster are fixed: they don't join or leave.
-    public Task<JoinResponse> SendJoin(RaftManager manager, RaftNode node, JoinRequest request) => Task.FromResult(new JoinResponse(false));
+    public Task<JoinResponse> SendJoin(RaftManager raft, RaftNode node, JoinRequest request) =>
+        Task.FromResult(new JoinResponse(false));
 
-    public Task<LeaveResponse> SendLeave(RaftManager manager, RaftNode node, LeaveRequest request, CancellationToken cancellationToken = default) =>
+    public Task<LeaveResponse> SendLeave(RaftManager raft, RaftNode node, LeaveRequest request, CancellationToken token) =>
         Task.FromResult(new LeaveResponse(false));
 
     public Task<SetMemberRoleResponse> SendSetMemberRole(
-        RaftManager manager, RaftNode node, SetMemberRoleRequest request, CancellationToken cancellationToken = default) =>
+        RaftManager raft, RaftNode node, SetMemberRoleRequest request, CancellationToken token) =>
         Task.FromResult(new SetMemberRoleResponse(false));
-
-    private static bool IsUnreachable(Exception e) => e is IOException or OperationCanceledException;
 
     private ulong ReplicaAt(string node) => (ulong)Array.IndexOf(nodes, node) + 1;
 
-    /// <summary>Serializes a message at once, because the engine reuses its objects. The engine repeats messages that are refused.</summary>
-    private void Send(RaftNode node, GrpcBatchRequestsRequestItem message)
+    /// <summary>The engine awaits each call, so a full queue slows it down. It repeats messages that are refused.</summary>
+    private async Task<TResponse> SendAsync<TResponse>(RaftNode node, params IEnumerable<GrpcBatchRequestsRequestItem> messages)
+        where TResponse : new()
     {
-        var traffic = message.AppendLogs is { Logs.Count: > 0 } ? TrafficClass.Replication : TrafficClass.Heartbeat;
-        var header = new MessageHeader((ulong)RaftMessages.ShardOf(message), ReplicaAt(nodes[self]), ReplicaAt(node.Endpoint), traffic);
-        _messages!.Send(header, new Content(message));
+        foreach (var message in messages)
+        {
+            var shard = (ulong)RaftMessages.ShardOf(message);
+            var traffic = message.AppendLogs is { Logs.Count: > 0 } ? TrafficClass.Replication : TrafficClass.Heartbeat;
+            await _transport.SendAsync(new(shard, ReplicaAt(nodes[self]), ReplicaAt(node.Endpoint), traffic), message.ToByteArray());
+        }
+        return new TResponse();
     }
 
     private async Task<TAnswer> CallAsync<TAnswer>(
-        RaftNode node, ChannelKind kind, IMessage request, MessageParser<TAnswer> parser, TimeSpan timeout, CancellationToken cancellationToken = default)
-        where TAnswer : IMessage<TAnswer>
+        RaftNode node, object request, TAnswer unreachable, TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(timeout);
-        return parser.ParseFrom(await calls.CallAsync(node.Endpoint, kind, request.Descriptor.Name, request.ToByteArray(), limit.Token).ConfigureAwait(false));
-    }
-
-    private void Answer<TRequest, TAnswer>(Func<TRequest, ServerCallContext, Task<TAnswer>> handler, MessageParser<TRequest> parser)
-        where TRequest : IMessage<TRequest>, new()
-        where TAnswer : IMessage<TAnswer> =>
-        calls.Answer(new TRequest().Descriptor.Name, async request =>
-            (await handler(parser.ParseFrom(request), LocalCall.Context).ConfigureAwait(false)).ToByteArray());
-
-    private readonly struct Content(GrpcBatchRequestsRequestItem message) : IMessageContent
-    {
-        public int Size { get; } = message.CalculateSize();
-
-        public void Write(Span<byte> target) => message.WriteTo(target);
-    }
-
-    private sealed class MessageReader(ChannelReader<GrpcBatchRequestsRequest> messages) : IAsyncStreamReader<GrpcBatchRequestsRequest>
-    {
-        public GrpcBatchRequestsRequest Current { get; private set; } = new();
-
-        public async Task<bool> MoveNext(CancellationToken cancellationToken)
+        try
         {
-            Current = await messages.ReadAsync(cancellationToken).ConfigureAwait(false);
-            return true;
+            var bytes = JsonSerializer.SerializeToUtf8Bytes(request);
+            var answer = await calls.CallAsync(node.Endpoint, ChannelKind.Control, request.GetType().Name, bytes, limit.Token);
+            return JsonSerializer.Deserialize<TAnswer>(answer)!;
+        }
+        catch (Exception e) when (e is IOException or OperationCanceledException)
+        {
+            return unreachable;
         }
     }
 
-    private sealed class NoAnswers : IServerStreamWriter<GrpcBatchRequestsResponse>
+    private void Answer<TRequest, TAnswer>(Func<TRequest, Task<TAnswer>> handler) =>
+        calls.Answer(typeof(TRequest).Name, async request =>
+            JsonSerializer.SerializeToUtf8Bytes(await handler(JsonSerializer.Deserialize<TRequest>(request)!)));
+
+    /// <summary>The received messages, as the engine's service reads them from gRPC. Its answers are empty.</summary>
+    private sealed class LocalStream(ChannelReader<GrpcBatchRequestsRequest> messages)
+        : IAsyncStreamReader<GrpcBatchRequestsRequest>, IServerStreamWriter<GrpcBatchRequestsResponse>
     {
-        public static readonly NoAnswers Instance = new();
+        public GrpcBatchRequestsRequest Current { get; private set; } = new();
 
         public WriteOptions? WriteOptions { get; set; }
+
+        public async Task<bool> MoveNext(CancellationToken cancellationToken)
+        {
+            Current = await messages.ReadAsync(cancellationToken);
+            return true;
+        }
 
         public Task WriteAsync(GrpcBatchRequestsResponse message) => Task.CompletedTask;
     }

@@ -54,7 +54,7 @@ internal class UdpStore : DispatchProxy
         if (StoreService.IsForwarded)
             return (KeyValueResponseType.MustRetry, 0, default);
         return StoreMessages.ReadSetAnswer(await _calls.CallAsync(
-            node, ChannelKind.Ordinary, StoreService.Forwarded(StoreService.Set), StoreMessages.Write(request), cancellationToken).ConfigureAwait(false));
+            node, ChannelKind.Ordinary, StoreService.Forwarded(StoreService.Set), StoreMessages.Write(request), cancellationToken));
     }
 
     private async Task<(KeyValueResponseType Type, ReadOnlyKeyValueEntry? Entry)> GetAsync(
@@ -63,6 +63,6 @@ internal class UdpStore : DispatchProxy
         if (StoreService.IsForwarded)
             return (KeyValueResponseType.MustRetry, null);
         return StoreMessages.ReadGetAnswer(await _calls.CallAsync(
-            node, ChannelKind.Ordinary, StoreService.Forwarded(StoreService.Get), StoreMessages.Write(request), cancellationToken).ConfigureAwait(false));
+            node, ChannelKind.Ordinary, StoreService.Forwarded(StoreService.Get), StoreMessages.Write(request), cancellationToken));
     }
 }
