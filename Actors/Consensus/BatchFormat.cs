@@ -40,7 +40,8 @@ internal static class BatchFormat
             && numbers >> 24 <= records.Length - sizeof(uint))
         {
             var size = (int)(numbers >> 24);
-            message = new ReplicaMessage((byte)numbers, (byte)(numbers >> 8), (byte)(numbers >> 16), records.Slice(sizeof(uint), size));
+            message = new ReplicaMessage(
+                (byte)numbers, (byte)(numbers >> 8), (byte)(numbers >> 16), records.Slice(sizeof(uint), size));
             records = records[(sizeof(uint) + size)..];
             return true;
         }

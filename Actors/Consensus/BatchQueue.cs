@@ -9,7 +9,8 @@ namespace ActorUdp.Consensus;
 internal sealed class BatchQueue
 {
     /// <summary>
-    /// The largest batch with more than one message in bytes. Enough for some hundred small messages, and small enough for the processor's cache.
+    /// The largest batch with more than one message in bytes. Enough for some hundred small messages, and small enough for the
+    /// processor's cache.
     /// </summary>
     public const int BatchSize = 32 << 10;
 
@@ -128,7 +129,8 @@ internal sealed class BatchQueue
     private void CheckCaller()
     {
         if (_lock.IsHeldByCurrentThread)
-            throw new InvalidOperationException($"{nameof(IMessageContent)}.{nameof(IMessageContent.Write)} must not send messages.");
+            throw new InvalidOperationException(
+                $"{nameof(IMessageContent)}.{nameof(IMessageContent.Write)} must not send messages.");
     }
 
     private void Write<TContent>(in MessageHeader header, in TContent content, int size, int maximum)
@@ -176,8 +178,8 @@ internal sealed class BatchQueue
     public readonly record struct Batch(byte[] Buffer, int Length, int Messages)
     {
         /// <summary>
-        /// A large message in compressed form. The thread that sends it compresses it, because the transport's thread must not be busy
-        /// for so long.
+        /// A large message in compressed form. The thread that sends it compresses it, because the transport's thread must not be
+        /// busy for so long.
         /// </summary>
         public CompressedPayload Compressed { get; init; }
 

@@ -5,21 +5,22 @@ using ActorUdp.Streams;
 namespace ActorUdp.Consensus;
 
 /// <summary>
-/// Options of a <see cref="ConsensusTransport"/>. All other settings are in section <c>actor-udp</c> of the actor system's configuration:
-/// <c>cluster-id</c>, <c>application-version</c> and <c>send-queue.replicas</c> in particular.
+/// Options of a <see cref="ConsensusTransport"/>. All other settings are in section <c>actor-udp</c> of the actor system's
+/// configuration: <c>cluster-id</c>, <c>application-version</c> and <c>send-queue.replicas</c> in particular.
 /// </summary>
 public sealed record ConsensusOptions
 {
     private static readonly Func<PeerAddress, bool> _acceptsAll = _ => true;
 
     /// <summary>
-    /// The name under which nodes send to each other, 1 to 245 bytes of UTF-8. Engines in the same actor system need different names.
+    /// The name under which nodes send to each other, 1 to 245 bytes of UTF-8.
+    /// Engines in the same actor system need different names.
     /// </summary>
     public string Name { get; init; } = "consensus";
 
     /// <summary>
-    /// The folder for snapshots that this node receives. It is created if necessary, and no other transport may use it. Empty: this node
-    /// refuses snapshots.
+    /// The folder for snapshots that this node receives. It is created if necessary, and no other transport may use it. Empty:
+    /// this node refuses snapshots.
     /// </summary>
     public string SnapshotFolder { get; init; } = "";
 
@@ -29,7 +30,9 @@ public sealed record ConsensusOptions
     /// </summary>
     public int MaximumSnapshots { get; init; } = 64;
 
-    /// <summary>Returns whether a replica may be at an address. It applies to added and learned addresses. Any thread may call it.</summary>
+    /// <summary>
+    /// Returns whether a replica may be at an address. It applies to added and learned addresses. Any thread may call it.
+    /// </summary>
     public Func<PeerAddress, bool> AcceptsAddress { get; init; } = _acceptsAll;
 
     /// <summary>Whether all addresses are accepted, without code of the application.</summary>
@@ -46,7 +49,10 @@ public sealed record ConsensusOptions
     {
         var bytes = Encoding.UTF8.GetByteCount(SnapshotRecipient);
         if (Name.Length == 0 || bytes > RecipientName.MaximumNameBytes)
-            throw Invalid(nameof(Name), $"'{Name}'", $"1 to {RecipientName.MaximumNameBytes - (bytes - Encoding.UTF8.GetByteCount(Name))} bytes of UTF-8");
+            throw Invalid(
+                nameof(Name),
+                $"'{Name}'",
+                $"1 to {RecipientName.MaximumNameBytes - (bytes - Encoding.UTF8.GetByteCount(Name))} bytes of UTF-8");
         if (MaximumSnapshots is < 1 or > 256)
             throw Invalid(nameof(MaximumSnapshots), $"{MaximumSnapshots}", "1 to 256");
     }

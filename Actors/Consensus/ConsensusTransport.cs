@@ -6,8 +6,8 @@ using ActorUdp.Messaging;
 namespace ActorUdp.Consensus;
 
 /// <summary>
-/// Carries the messages between the replicas of a consensus engine, such as Raft. It uses the <see cref="UdpTransport"/> of an actor
-/// system. Thread-safe.
+/// Carries the messages between the replicas of a consensus engine, such as Raft. It uses the <see cref="UdpTransport"/> of an
+/// actor system. Thread-safe.
 /// </summary>
 /// <remarks>
 /// All calls follow one convention. What the network, a peer or a disk causes is a result. A call that waits takes a token, and
@@ -59,7 +59,8 @@ public sealed class ConsensusTransport : IAsyncDisposable
         if (early is null && _core.Recipients.Find(Encoding.UTF8.GetBytes(_options.Name)) is not null)
         {
             throw new ArgumentException(
-                $"{nameof(ConsensusOptions)}.{nameof(ConsensusOptions.Name)} is '{_options.Name}', which this actor system already uses; dispose the earlier transport first, or choose another name.",
+                $"{nameof(ConsensusOptions)}.{nameof(ConsensusOptions.Name)} is '{_options.Name}', "
+                    + "which this actor system already uses; dispose the earlier transport first, or choose another name.",
                 nameof(options));
         }
         Replicas = new ReplicaRegistry(_core, _options);
@@ -73,8 +74,8 @@ public sealed class ConsensusTransport : IAsyncDisposable
     public UdpTransport Udp { get; }
 
     /// <summary>
-    /// The address that this node advertises to its peers. With <c>hostname = "0.0.0.0"</c> or <c>"::"</c>, it only works on this machine, and the
-    /// log says so. Set <c>actor-udp.public-hostname</c> then.
+    /// The address that this node advertises to its peers. With <c>hostname = "0.0.0.0"</c> or <c>"::"</c>, it only works on this
+    /// machine, and the log says so. Set <c>actor-udp.public-hostname</c> then.
     /// </summary>
     public PeerAddress LocalAddress
     {
@@ -158,8 +159,8 @@ public sealed class ConsensusTransport : IAsyncDisposable
     }
 
     /// <summary>
-    /// Queues copies of several messages, which costs less than one <see cref="Send(in MessageHeader, ReadOnlySpan{byte})"/> for each if
-    /// messages to one node follow each other. Never blocks.
+    /// Queues copies of several messages, which costs less than one <see cref="Send(in MessageHeader, ReadOnlySpan{byte})"/> for
+    /// each if messages to one node follow each other. Never blocks.
     /// </summary>
     /// <param name="messages">The messages. They may go to different nodes and have different classes.</param>
     /// <returns>
@@ -182,14 +183,15 @@ public sealed class ConsensusTransport : IAsyncDisposable
     }
 
     /// <summary>
-    /// Sends a snapshot that consists of files, and waits until the receiving engine has processed it. A newer snapshot for the same replica
-    /// replaces it. If a process ends meanwhile, a later call with the unchanged files continues where this one ended. The
-    /// snapshot waits for a slot (<see cref="ConsensusOptions.MaximumSnapshots"/>), and follows its replica to a new address.
+    /// Sends a snapshot that consists of files, and waits until the receiving engine has processed it. A newer snapshot for the
+    /// same replica replaces it. If a process ends meanwhile, a later call with the unchanged files continues where this one
+    /// ended. The snapshot waits for a slot (<see cref="ConsensusOptions.MaximumSnapshots"/>), and follows its replica to a new
+    /// address.
     /// </summary>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="files">
-    /// The files, up to 250,000. They must not change until the task completes. The receiver gets them in one folder. If two have the
-    /// same name, all keep their subfolders.
+    /// The files, up to 250,000. They must not change until the task completes. The receiver gets them in one folder. If two have
+    /// the same name, all keep their subfolders.
     /// </param>
     /// <param name="progress">Receives the number of bytes that the receiver has stored. Must not block.</param>
     /// <param name="cancellationToken">Cancels the snapshot at both nodes.</param>
@@ -197,7 +199,8 @@ public sealed class ConsensusTransport : IAsyncDisposable
     /// <exception cref="ArgumentException">There are no files, or too much data.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<SnapshotResult> SendSnapshotAsync(
-        Snapshot snapshot, IReadOnlyList<FileInfo> files, IProgress<long>? progress = null, CancellationToken cancellationToken = default)
+        Snapshot snapshot, IReadOnlyList<FileInfo> files,
+        IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
         SnapshotFormat.Check(snapshot);
         ArgumentNullException.ThrowIfNull(files);
@@ -222,18 +225,21 @@ public sealed class ConsensusTransport : IAsyncDisposable
     }
 
     /// <summary>
-    /// Sends a snapshot that is produced meanwhile, and waits until the receiving engine has processed it. The receiver gets a single file. If
-    /// the snapshot fails, the enumerator is disposed, so that the producer doesn't wait.
+    /// Sends a snapshot that is produced meanwhile, and waits until the receiving engine has processed it. The receiver gets a
+    /// single file. If the snapshot fails, the enumerator is disposed, so that the producer doesn't wait.
     /// </summary>
     /// <param name="snapshot">The snapshot.</param>
-    /// <param name="content">The content in blocks of any length. Each must stay unchanged until the next one is requested.</param>
+    /// <param name="content">
+    /// The content in blocks of any length. Each must stay unchanged until the next one is requested.
+    /// </param>
     /// <param name="progress">Receives the number of bytes that the receiver has stored. Must not block.</param>
     /// <param name="cancellationToken">Cancels the snapshot at both nodes.</param>
     /// <returns>The only status of this snapshot. Failures don't cause exceptions.</returns>
     /// <exception cref="ArgumentException">There is too much data.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<SnapshotResult> SendSnapshotAsync(
-        Snapshot snapshot, IAsyncEnumerable<ReadOnlyMemory<byte>> content, IProgress<long>? progress = null, CancellationToken cancellationToken = default)
+        Snapshot snapshot, IAsyncEnumerable<ReadOnlyMemory<byte>> content,
+        IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
         SnapshotFormat.Check(snapshot);
         ArgumentNullException.ThrowIfNull(content);
@@ -261,14 +267,15 @@ public sealed class ConsensusTransport : IAsyncDisposable
     }
 
     /// <summary>
-    /// The bytes of messages to a peer that are accepted and not yet acknowledged. Includes what others have queued on the same channels, such as snapshots.
+    /// The bytes of messages to a peer that are accepted and not yet acknowledged. Includes what others have queued on the same
+    /// channels, such as snapshots.
     /// </summary>
     /// <param name="peer">The peer.</param>
     public long QueuedBytes(PeerAddress peer) => Replicas.FindPeer(peer)?.Queued ?? 0;
 
     /// <summary>
-    /// Ends this transport, but not that of the actor system. Accepted messages are still sent, as far as the send queues of the channels
-    /// have room for them. Snapshots that are being sent end with <see cref="SnapshotStatus.Closed"/>.
+    /// Ends this transport, but not that of the actor system. Accepted messages are still sent, as far as the send queues of the
+    /// channels have room for them. Snapshots that are being sent end with <see cref="SnapshotStatus.Closed"/>.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

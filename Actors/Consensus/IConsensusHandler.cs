@@ -14,16 +14,16 @@ public interface IConsensusHandler
     void OnMessages(in MessageBatch batch);
 
     /// <summary>
-    /// A peer doesn't answer, or messages to it were lost with their connection. Called once per outage, also if the peer has never
-    /// answered. Calls come one at a time.
+    /// A peer doesn't answer, or messages to it were lost with their connection. Called once per outage, also if the peer has
+    /// never answered. Calls come one at a time.
     /// </summary>
     /// <param name="peer">The peer and its replicas.</param>
     void OnUnreachable(UnreachablePeer peer);
 
     /// <summary>
-    /// A replica wants to send a snapshot, or to continue with one. Return false if this node doesn't have the receiving replica, or if the
-    /// replica already has the log entries. An engine without snapshots always returns false. Calls may come at the same time,
-    /// and may block.
+    /// A replica wants to send a snapshot, or to continue with one. Return false if this node doesn't have the receiving replica,
+    /// or if the replica already has the log entries. An engine without snapshots always returns false. Calls may come at the
+    /// same time, and may block.
     /// </summary>
     /// <param name="snapshot">The snapshot.</param>
     bool AcceptsSnapshot(Snapshot snapshot);
@@ -49,6 +49,8 @@ public interface IConsensusHandler
 /// <param name="Replicas">All replicas whose address is that of the peer.</param>
 public sealed record UnreachablePeer(PeerAddress Peer, UnavailableReason Reason, IReadOnlyList<ReplicaId> Replicas)
 {
-    /// <summary>Why the peer rejects this node. Null unless <see cref="Reason"/> is <see cref="UnavailableReason.Rejected"/>.</summary>
+    /// <summary>
+    /// Why the peer rejects this node. Null unless <see cref="Reason"/> is <see cref="UnavailableReason.Rejected"/>.
+    /// </summary>
     public RejectReason? Reject { get; init; }
 }

@@ -1,7 +1,8 @@
 namespace ActorUdp.Consensus;
 
 /// <summary>
-/// A message that writes itself into the send queue, which saves a copy. Implement it with a struct, so that sending allocates nothing.
+/// A message that writes itself into the send queue, which saves a copy. Implement it with a struct, so that sending allocates
+/// nothing.
 /// </summary>
 public interface IMessageContent
 {

@@ -12,7 +12,9 @@ public readonly record struct ReplicaId(ulong Shard, ulong Replica);
 /// <param name="Traffic">The class of the message.</param>
 public readonly record struct MessageHeader(ulong Shard, ulong From, ulong To, TrafficClass Traffic);
 
-/// <summary>Classes of messages. Each has its own queue, and its own channel with a priority. Messages of one class stay in order.</summary>
+/// <summary>
+/// Classes of messages. Each has its own queue, and its own channel with a priority. Messages of one class stay in order.
+/// </summary>
 public enum TrafficClass : byte
 {
     /// <summary>Heartbeats, votes and other small urgent messages. They overtake all others.</summary>
@@ -41,8 +43,8 @@ public enum MessageResult : byte
     QueueFull,
 
     /// <summary>
-    /// The message exceeds <c>maximum-message-size</c>, or <c>control-maximum-message-size</c> for heartbeats, of this node or the
-    /// peer.
+    /// The message exceeds <c>maximum-message-size</c>, or <c>control-maximum-message-size</c> for heartbeats, of this node or
+    /// the peer.
     /// </summary>
     TooLarge,
 

@@ -6,8 +6,8 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Consensus;
 
 /// <summary>
-/// The messages to one peer. Producers write them into batches. The transport's thread moves the batches to the channels whenever it is
-/// about to send to the peer. Thread-safe.
+/// The messages to one peer. Producers write them into batches. The transport's thread moves the batches to the channels whenever
+/// it is about to send to the peer. Thread-safe.
 /// </summary>
 internal sealed class PeerOutbox
 {
@@ -63,7 +63,8 @@ internal sealed class PeerOutbox
 
     /// <summary>Bytes that are accepted and not yet acknowledged.</summary>
     public long Queued =>
-        _queues[0].Bytes + _queues[1].Bytes + _queues[2].Bytes + (_link is { IsRemoved: false } ? Volatile.Read(ref _unacknowledged) : 0);
+        _queues[0].Bytes + _queues[1].Bytes + _queues[2].Bytes
+        + (_link is { IsRemoved: false } ? Volatile.Read(ref _unacknowledged) : 0);
 
     /// <summary>Why the peer is unavailable; null if it isn't, or if it has no link.</summary>
     public PeerUnavailableException? Unavailable => _link is { IsRemoved: false } link ? link.Waits.Unavailable : null;
@@ -193,7 +194,8 @@ internal sealed class PeerOutbox
     private int MaximumBatch(OutboundLink link, int traffic) =>
         link.Connection.MaximumMessage(_channels[traffic].Number) - Messaging.Envelope.MaximumLength;
 
-    private static BatchQueue.Batch LargeBatch<TContent>(PeerChannel channel, in MessageHeader header, in TContent content, int size)
+    private static BatchQueue.Batch LargeBatch<TContent>(
+        PeerChannel channel, in MessageHeader header, in TContent content, int size)
         where TContent : IMessageContent, allows ref struct
     {
         var buffer = GC.AllocateUninitializedArray<byte>(BatchFormat.MaximumHeader + size);

@@ -8,13 +8,13 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Consensus;
 
 /// <summary>
-/// The addresses of replicas. The application adds those that it knows. Others are learned from received messages: a replica is at the
-/// address of the peer that sends its messages. If the replica moves to another peer, its next message updates the address.
-/// Thread-safe.
+/// The addresses of replicas. The application adds those that it knows. Others are learned from received messages: a replica is
+/// at the address of the peer that sends its messages. If the replica moves to another peer, its next message updates the
+/// address. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Learned addresses never replace added ones. Any peer can claim to have a replica, unless TLS restricts who may connect. Add the
-/// addresses if messages must not go elsewhere.
+/// Learned addresses never replace added ones. Any peer can claim to have a replica, unless TLS restricts who may connect. Add
+/// the addresses if messages must not go elsewhere.
 /// </remarks>
 public sealed class ReplicaRegistry
 {
@@ -31,7 +31,8 @@ public sealed class ReplicaRegistry
     private readonly ConcurrentDictionary<PeerAddress, PeerOutbox> _peers = new();
     private readonly HostCounts _learned = new();
 
-    // Replicas that were found before, by hash. Both ends look one up for each message, which is faster here than in the dictionary.
+    // Replicas that were found before, by hash. Both ends look one up for each message, which is faster here than in the
+    // dictionary.
     private readonly Entry?[] _recent = new Entry?[MaximumRecent];
 
     // Held while entries change. Arrays are replaced, so that readers need no lock.
@@ -59,9 +60,13 @@ public sealed class ReplicaRegistry
         ArgumentNullException.ThrowIfNull(address);
         ArgumentOutOfRangeException.ThrowIfZero(replica);
         if (!address.CanBeDialed)
-            throw new ArgumentException($"The address {address.HostAndPort} has no port; allowed are ports from 1 to 65535.", nameof(address));
+            throw new ArgumentException(
+                $"The address {address.HostAndPort} has no port; allowed are ports from 1 to 65535.", nameof(address));
         if (!_options.AcceptsAddress(address))
-            throw new ArgumentException($"{nameof(ConsensusOptions)}.{nameof(ConsensusOptions.AcceptsAddress)} refuses the address {address.HostAndPort}.", nameof(address));
+            throw new ArgumentException(
+                $"{nameof(ConsensusOptions)}.{nameof(ConsensusOptions.AcceptsAddress)} refuses the address "
+                    + $"{address.HostAndPort}.",
+                nameof(address));
 
         // Several nodes on one machine can use such addresses, if their ports differ.
         if (AdvertisedAddress.IsAny(address) && address.Port == _core.Identity.Address.Port)

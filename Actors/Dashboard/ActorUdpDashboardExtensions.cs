@@ -10,8 +10,8 @@ namespace ActorUdp.Dashboard;
 public static class ActorUdpDashboardExtensions
 {
     /// <summary>
-    /// Like <see cref="ActorUdpEndpointRouteBuilderExtensions.MapActorUdp"/>, which needs no <c>using</c>. For programs that name this class, or that
-    /// import only this namespace.
+    /// Like <see cref="ActorUdpEndpointRouteBuilderExtensions.MapActorUdp"/>, which needs no <c>using</c>. For programs that name
+    /// this class, or that import only this namespace.
     /// </summary>
     /// <param name="endpoints">The application.</param>
     /// <param name="pattern">The path of the page.</param>
@@ -23,12 +23,14 @@ public static class ActorUdpDashboardExtensions
         Map(endpoints, pattern, system, TimeProvider.System);
 
     /// <summary>As above, with another clock.</summary>
-    internal static IEndpointConventionBuilder Map(IEndpointRouteBuilder endpoints, string pattern, ActorSystem? system, TimeProvider time)
+    internal static IEndpointConventionBuilder Map(
+        IEndpointRouteBuilder endpoints, string pattern, ActorSystem? system, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
         var services = endpoints.ServiceProvider;
         if (system is null && services.GetService<IServiceProviderIsService>()?.IsService(typeof(ActorSystem)) == false)
-            throw new InvalidOperationException("No actor system is registered. Call services.AddAkka(…), or MapActorUdp(pattern, system).");
+            throw new InvalidOperationException(
+                "No actor system is registered. Call services.AddAkka(…), or MapActorUdp(pattern, system).");
         var application = services.GetRequiredService<IHostApplicationLifetime>();
         var status = new Lazy<NodeStatus>(() => new NodeStatus(system ?? services.GetRequiredService<ActorSystem>()));
         var history = new History(status, time);

@@ -16,8 +16,8 @@ namespace Microsoft.AspNetCore.Builder;
 public static class ActorUdpEndpointRouteBuilderExtensions
 {
     /// <summary>
-    /// Maps a web page about the nodes that this one is connected to: state, round-trip time, loss, throughput and recent events. The
-    /// page changes nothing. It shows addresses and names of nodes, so restrict who may see it: with
+    /// Maps a web page about the nodes that this one is connected to: state, round-trip time, loss, throughput and recent events.
+    /// The page changes nothing. It shows addresses and names of nodes, so restrict who may see it: with
     /// <c>RequireAuthorization()</c> if the application signs users in, and otherwise with
     /// <see cref="MapActorUdpOnPort"/> (docs/guide/monitoring.md).
     /// </summary>

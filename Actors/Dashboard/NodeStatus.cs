@@ -154,7 +154,9 @@ internal sealed class NodeStatus(ActorSystem system)
             var seesLosses = isConnected && path is not ("TCP" or WebSocket);
             yield return Of(link.Name, dialed) with
             {
-                Name = link.Events.NodeName.Length > 0 ? link.Events.NodeName : dialed.FirstOrDefault()?.Connection.Peer.NodeName ?? "",
+                Name = link.Events.NodeName.Length > 0
+                    ? link.Events.NodeName
+                    : dialed.FirstOrDefault()?.Connection.Peer.NodeName ?? "",
                 State = isConnected ? "connected"
                     : Events.HasLeft(link.Name) ? "left"
                     : link.Waits.Unavailable is null ? "connecting"

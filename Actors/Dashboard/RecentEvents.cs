@@ -19,7 +19,9 @@ internal sealed class RecentEvents
     /// </summary>
     public const int MaximumText = 1000;
 
-    /// <summary>An event that equals one of the last few only increases its count. Otherwise, a repeated one would displace all others.</summary>
+    /// <summary>
+    /// An event that equals one of the last few only increases its count. Otherwise, a repeated one would displace all others.
+    /// </summary>
     private const int Compared = 8;
 
     private readonly Lock _lock = new();
@@ -57,7 +59,8 @@ internal sealed class RecentEvents
         {
             if (IsOrderly(happened))
                 level = EventLevel.Info;
-            var same = _entries.FindLastIndex(_entries.Count - 1, Math.Min(Compared, _entries.Count), entry => entry.Peer == peer && entry.Text == text);
+            var same = _entries.FindLastIndex(
+                _entries.Count - 1, Math.Min(Compared, _entries.Count), entry => entry.Peer == peer && entry.Text == text);
             var count = 1;
             if (same >= 0)
             {
@@ -163,7 +166,8 @@ internal static class EventText
         PeerConnected => (EventLevel.Good, "Outgoing connection open"),
         PeerAccepted => (EventLevel.Good, "Incoming connection open"),
         PeerReachable => (EventLevel.Good, "Answers again"),
-        PeerUnreachable { Peer.WebSocketUri: not null, Reason: UnavailableReason.Refused } => (EventLevel.Error, "Unreachable: the log has the reason"),
+        PeerUnreachable { Peer.WebSocketUri: not null, Reason: UnavailableReason.Refused } =>
+            (EventLevel.Error, "Unreachable: the log has the reason"),
         PeerUnreachable e => (EventLevel.Error, $"Unreachable: {ReasonText.Of(e.Reason, e.Peer.HostAndPort)}"),
         PeerRestarted => (EventLevel.Warning, "Restarted"),
         PeerRejected e => (EventLevel.Error, $"Rejects this node ({e.Reason}): {e.Text}"),
@@ -171,12 +175,14 @@ internal static class EventText
         TlsFailed e => (EventLevel.Error, $"TLS handshake failed ({e.Problem}): {e.Text}"),
         PeerClosed e => (EventLevel.Info, $"Outgoing connection closed by the peer ({e.Reason})"),
         PeerLeft e => (EventLevel.Info, $"Incoming connection closed by the peer ({e.Reason})"),
-        MessagesUndelivered e => (EventLevel.Error, $"{e.Count} {(e.Count == 1 ? "message" : "messages")} undelivered ({e.Reason})"),
+        MessagesUndelivered e =>
+            (EventLevel.Error, $"{e.Count} {(e.Count == 1 ? "message" : "messages")} undelivered ({e.Reason})"),
         MessageDropped e => (EventLevel.Error, $"Received message dropped ({e.Reason}): {e.Detail}"),
         Watermark { Level: WatermarkLevel.High } e => (EventLevel.Warning, $"Send queue three quarters full ({e.Channel})"),
         StreamReceived e => (EventLevel.Info, $"Stream received: {e.Name}"),
         StreamInterrupted e => (EventLevel.Warning, $"Stream interrupted: {e.Name}. {e.Text}"),
-        EndpointRestarted e => (EventLevel.Warning, $"The {e.Kind.ToString().ToLowerInvariant()} of this node was restarted: {e.Cause.Message}"),
+        EndpointRestarted e =>
+            (EventLevel.Warning, $"The {e.Kind.ToString().ToLowerInvariant()} of this node was restarted: {e.Cause.Message}"),
         ListenerRestarted => (EventLevel.Warning, "The listener was restarted"),
         _ => null,
     };

@@ -23,7 +23,8 @@ internal static class StatisticsJson
     }.WriteTo(json);
 
     public static JsonArray Of(IEnumerable<Problem> problems) =>
-        ArrayOf(problems, problem => [problem.Level, problem.PrivateText ?? problem.Text, $"{PageFiles.Manual}#{problem.Section}"]);
+        ArrayOf(
+            problems, problem => [problem.Level, problem.PrivateText ?? problem.Text, $"{PageFiles.Manual}#{problem.Section}"]);
 
     private static JsonArray Of(RequestFigures[] all)
     {

@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace ActorUdp.Dashboard;
 
 /// <summary>
-/// Sends the node's status to open pages once a second, as server-sent events. A new page first gets the history. All pages share one
-/// snapshot. Thread-safe.
+/// Sends the node's status to open pages once a second, as server-sent events. A new page first gets the history. All pages share
+/// one snapshot. Thread-safe.
 /// </summary>
 internal sealed class StatusStream(Lazy<NodeStatus> status, History history, TimeProvider time, CancellationToken stopping)
 {
@@ -26,7 +26,8 @@ internal sealed class StatusStream(Lazy<NodeStatus> status, History history, Tim
         {
             Interlocked.Decrement(ref _pages);
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-            await context.Response.WriteAsync($"{MaximumPages} pages are open already.", context.RequestAborted).ConfigureAwait(false);
+            await context.Response.WriteAsync($"{MaximumPages} pages are open already.", context.RequestAborted)
+                .ConfigureAwait(false);
             return;
         }
 

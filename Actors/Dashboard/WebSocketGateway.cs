@@ -21,7 +21,10 @@ internal sealed class WebSocketGateway(Func<ActorSystem> system, CancellationTok
         if (FindObjection(context, core) is var (status, text))
             await Refuse(context, status, text).ConfigureAwait(false);
         else if (!core.Streams.TryReserve(host))
-            await Refuse(context, StatusCodes.Status429TooManyRequests, "This node has too many connections, from this host or in total.\n").ConfigureAwait(false);
+            await Refuse(
+                context,
+                StatusCodes.Status429TooManyRequests,
+                "This node has too many connections, from this host or in total.\n").ConfigureAwait(false);
         else
             await Receive(context, core, remote, host).ConfigureAwait(false);
     }
@@ -33,7 +36,8 @@ internal sealed class WebSocketGateway(Func<ActorSystem> system, CancellationTok
         {
             var scheme = request.IsHttps ? "wss" : "ws";
             return (StatusCodes.Status426UpgradeRequired,
-                $"This address is for programs that use ActorUdp. They open a WebSocket to {scheme}://{request.Host}{request.PathBase}{request.Path}\n"
+                "This address is for programs that use ActorUdp. "
+                + $"They open a WebSocket to {scheme}://{request.Host}{request.PathBase}{request.Path}\n"
                 + "If such a program gets this answer, a proxy on the way doesn't forward the headers Upgrade and Connection.\n");
         }
         if (!context.WebSockets.WebSocketRequestedProtocols.Contains(WebSocketDialer.Subprotocol))
@@ -43,7 +47,9 @@ internal sealed class WebSocketGateway(Func<ActorSystem> system, CancellationTok
         // visitors.
         if (request.Headers.Origin.Count > 0)
             return (StatusCodes.Status403Forbidden, "Web pages can't use this address.\n");
-        return stopping.IsCancellationRequested || core.Services.IsShuttingDown ? (StatusCodes.Status503ServiceUnavailable, "This node is shutting down.\n") : null;
+        return stopping.IsCancellationRequested || core.Services.IsShuttingDown
+            ? (StatusCodes.Status503ServiceUnavailable, "This node is shutting down.\n")
+            : null;
     }
 
     private static Task Refuse(HttpContext context, int status, string text)
@@ -62,7 +68,9 @@ internal sealed class WebSocketGateway(Func<ActorSystem> system, CancellationTok
         {
             var socket = await context.WebSockets.AcceptWebSocketAsync(WebSocketDialer.Subprotocol).ConfigureAwait(false);
             var stream = WebSocketStream.Create(socket, WebSocketMessageType.Binary, WebSocketDialer.CloseTimeout);
-            path = new StreamSocket(stream, remote, core.Buffers.Pool, core.Services.Environment.Time, core.Services.Settings.HandshakeTimeout, core.Services.Settings.IdleTimeout);
+            path = new StreamSocket(
+                stream, remote, core.Buffers.Pool, core.Services.Environment.Time,
+                core.Services.Settings.HandshakeTimeout, core.Services.Settings.IdleTimeout);
         }
         catch
         {
@@ -76,7 +84,8 @@ internal sealed class WebSocketGateway(Func<ActorSystem> system, CancellationTok
     /// <summary>Sends the messages that wait for the program at the other end, and closes the connection.</summary>
     private static async Task End(TransportCore core, StreamSocket path)
     {
-        await Task.WhenAll(core.Outbound.Where(link => core.Inbound.PathTo(link.Peer)?.Socket == path).Select(link => link.Close(CloseReason.Shutdown))).ConfigureAwait(false);
+        await Task.WhenAll(core.Outbound.Where(link => core.Inbound.PathTo(link.Peer)?.Socket == path).Select(
+            link => link.Close(CloseReason.Shutdown))).ConfigureAwait(false);
         path.Dispose();
     }
 }

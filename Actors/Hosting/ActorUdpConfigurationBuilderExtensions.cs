@@ -39,7 +39,8 @@ public static class ActorUdpConfigurationBuilderExtensions
 
         // The method in ActorUdp.Hosting accepts null, too.
         return ActorUdpHostingExtensions.WithActorUdp(
-            builder, settings => configure.OfType<Func<UdpSettings, UdpSettings>>().Aggregate(settings, (current, change) => change(current)));
+            builder, settings =>
+                configure.OfType<Func<UdpSettings, UdpSettings>>().Aggregate(settings, (current, change) => change(current)));
     }
 
     /// <summary>Like the overload without settings, with options that reach each setting.</summary>
@@ -51,7 +52,8 @@ public static class ActorUdpConfigurationBuilderExtensions
     /// <exception cref="Akka.Configuration.ConfigurationException">
     /// A setting is invalid. The message contains its key, its value and what is allowed.
     /// </exception>
-    public static AkkaConfigurationBuilder WithActorUdp(this AkkaConfigurationBuilder builder, params Action<ActorUdpOptions>[] configure)
+    public static AkkaConfigurationBuilder WithActorUdp(
+        this AkkaConfigurationBuilder builder, params Action<ActorUdpOptions>[] configure)
     {
         ArgumentNullException.ThrowIfNull(configure);
         return ActorUdpHostingExtensions.WithActorUdp(builder, options => Array.ForEach(configure, change => change(options)));
@@ -63,9 +65,10 @@ public static class ActorUdpConfigurationBuilderExtensions
     /// </summary>
     /// <param name="builder">The builder.</param>
     /// <param name="section">
-    /// The section. If it doesn't exist, all settings have their defaults. It has the settings of akka.hocon, as <c>MaximumMessageSize</c> or
-    /// <c>maximum-message-size</c>. Unknown ones are logged when the actor system starts. <c>Tls:Enabled</c> applies to UDP and TCP, and needs
-    /// <c>Tls:Certificate:Path</c>: a folder as for <see cref="TlsOptions.FromFolder"/>.
+    /// The section. If it doesn't exist, all settings have their defaults. It has the settings of akka.hocon, as
+    /// <c>MaximumMessageSize</c> or <c>maximum-message-size</c>. Unknown ones are logged when the actor system starts.
+    /// <c>Tls:Enabled</c> applies to UDP and TCP, and needs <c>Tls:Certificate:Path</c>: a folder as for
+    /// <see cref="TlsOptions.FromFolder"/>.
     /// </param>
     /// <returns>The builder.</returns>
     /// <exception cref="ArgumentException">This is the whole configuration and not a section.</exception>

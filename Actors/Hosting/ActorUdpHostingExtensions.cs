@@ -9,8 +9,8 @@ using Akka.Hosting;
 namespace ActorUdp.Hosting;
 
 /// <summary>
-/// Like <see cref="ActorUdpConfigurationBuilderExtensions"/>, which needs no other <c>using</c> than Akka.Hosting. For programs that name this class, or
-/// that import only this namespace.
+/// Like <see cref="ActorUdpConfigurationBuilderExtensions"/>, which needs no other <c>using</c> than Akka.Hosting. For programs
+/// that name this class, or that import only this namespace.
 /// </summary>
 public static class ActorUdpHostingExtensions
 {

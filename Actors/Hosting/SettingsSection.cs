@@ -63,11 +63,14 @@ internal sealed class SettingsSection
             return null;
         if (_binder.SecretPath is not null || Settings.TlsSecretFile.Length > 0)
             return new();
-        if (File.Exists(Path.Combine(Settings.TlsCertificatePath, TlsOptions.CertificateFile)) && !Settings.TlsUseThumbprintOverFile)
+        if (File.Exists(Path.Combine(Settings.TlsCertificatePath, TlsOptions.CertificateFile))
+            && !Settings.TlsUseThumbprintOverFile)
             return TlsOptions.FromFolder(Settings.TlsCertificatePath);
-        const string Message = "must be a folder with tls.crt, tls.key and ca.crt. For other certificates, call WithActorUdp(options => options.Tls = …).";
+        const string Message = "must be a folder with tls.crt, tls.key and ca.crt. "
+            + "For other certificates, call WithActorUdp(options => options.Tls = …).";
         var key = SettingKeys.Of(nameof(UdpSettings.TlsCertificatePath));
-        ConfigurationProblem problem = new(ProblemSeverity.Error, key.FullName, key.TextIn(Settings), Message, ProblemKind.Relation);
+        ConfigurationProblem problem = new(
+            ProblemSeverity.Error, key.FullName, key.TextIn(Settings), Message, ProblemKind.Relation);
         throw new ConfigurationException($"{_binder.Translate(problem)}");
     }
 

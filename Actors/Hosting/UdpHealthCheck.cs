@@ -10,7 +10,8 @@ namespace ActorUdp.Hosting;
 /// <param name="needsRemoting">False for a node that only has channels.</param>
 internal sealed class UdpHealthCheck(bool needsRemoting = true) : IAkkaHealthCheck
 {
-    public Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default) =>
+    public Task<HealthCheckResult> CheckHealthAsync(
+        AkkaHealthCheckContext context, CancellationToken cancellationToken = default) =>
         Task.FromResult(Check(context));
 
     private HealthCheckResult Check(AkkaHealthCheckContext context)
@@ -23,7 +24,9 @@ internal sealed class UdpHealthCheck(bool needsRemoting = true) : IAkkaHealthChe
             return Check(context, transport.Core, connected.Select(peer => ($"{peer.Peer}", peer.UsesTcp ? "Tcp" : "Udp")));
         }
         if (NodeWiring.Of(system)?.Local.Core is not { } core)
-            return new(context.Registration.FailureStatus, "This node doesn't use ActorUdp. Call WithActorUdp() after WithActorRefProvider().");
+            return new(
+                context.Registration.FailureStatus,
+                "This node doesn't use ActorUdp. Call WithActorUdp() after WithActorRefProvider().");
         return Check(context, core, RemotePeerStatus.Of(system).Select(peer => ($"{peer.Address}", $"{peer.Path}")));
     }
 

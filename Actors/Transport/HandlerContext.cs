@@ -1,9 +1,9 @@
 namespace ActorUdp;
 
 /// <summary>
-/// The context in which the transport calls code of the application. If that code completes a task, whoever awaits the task continues on the
-/// thread pool. Without the context, it would continue inside the call. The transport would wait for it, and <c>ActorSystem.Dispose</c> would
-/// wait for the transport.
+/// The context in which the transport calls code of the application. If that code completes a task, whoever awaits the task
+/// continues on the thread pool. Without the context, it would continue inside the call. The transport would wait for it, and
+/// <c>ActorSystem.Dispose</c> would wait for the transport.
 /// </summary>
 internal sealed class HandlerContext : SynchronizationContext
 {

@@ -21,7 +21,8 @@ public sealed record PeerAddress
 
     private const string SchemePrefix = "udp://";
     private const string UnadvertisedPrefix = "peer-";
-    private const string UnixRule = "unix: needs an absolute path of at most 107 bytes, without '.', '..', empty parts and control characters";
+    private const string UnixRule =
+        "unix: needs an absolute path of at most 107 bytes, without '.', '..', empty parts and control characters";
 
     /// <summary>Creates an address.</summary>
     /// <param name="host">A host name, an IP literal (IPv6 without brackets), or <c>unix:</c> and a path.</param>
@@ -59,8 +60,8 @@ public sealed record PeerAddress
     public int Port { get; }
 
     /// <summary>
-    /// The URL of a gateway, such as <c>wss://shop.example/cluster</c>, that ASP.NET Core serves with <c>MapActorUdpGateway</c>. Datagrams to the peer
-    /// travel over a WebSocket. Null for all other addresses.
+    /// The URL of a gateway, such as <c>wss://shop.example/cluster</c>, that ASP.NET Core serves with <c>MapActorUdpGateway</c>.
+    /// Datagrams to the peer travel over a WebSocket. Null for all other addresses.
     /// </summary>
     public Uri? WebSocketUri { get; }
 
@@ -68,7 +69,8 @@ public sealed record PeerAddress
     public string? UnixPath { get; }
 
     /// <summary>
-    /// Whether datagrams to the peer always travel over a connection that this node opens, and never over UDP. Messages of other nodes can't name such peers.
+    /// Whether datagrams to the peer always travel over a connection that this node opens, and never over UDP. Messages of other
+    /// nodes can't name such peers.
     /// </summary>
     internal bool NeedsConnection => WebSocketUri is not null;
 
@@ -80,12 +82,15 @@ public sealed record PeerAddress
 
     /// <summary>The connection ID in the address of a peer that advertises none; 0 in all others.</summary>
     internal ulong ConnectionId =>
-        IsUnadvertised && ulong.TryParse(Host.AsSpan(UnadvertisedPrefix.Length), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id)
+        IsUnadvertised
+        && ulong.TryParse(
+            Host.AsSpan(UnadvertisedPrefix.Length), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id)
             ? id
             : 0;
 
     /// <summary>
-    /// <c>host:port</c>, with IPv6 hosts in brackets, <c>unix:/path</c>, or the URL of a gateway. This form is used on the wire and in configurations.
+    /// <c>host:port</c>, with IPv6 hosts in brackets, <c>unix:/path</c>, or the URL of a gateway. This form is used on the wire
+    /// and in configurations.
     /// </summary>
     public string HostAndPort => WebSocketUri is not null ? WebSocketUri.AbsoluteUri
         : UnixPath is not null ? Host
@@ -93,13 +98,15 @@ public sealed record PeerAddress
         : string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
 
     /// <summary>
-    /// Parses <c>host:port</c> or <c>[ipv6]:port</c>, optionally with the prefix <c>udp://</c>, <c>unix:/path</c>, or the URL of a gateway: <c>wss://host/path</c>,
-    /// or <c>ws://host/path</c> without TLS.
+    /// Parses <c>host:port</c> or <c>[ipv6]:port</c>, optionally with the prefix <c>udp://</c>, <c>unix:/path</c>, or the URL of
+    /// a gateway: <c>wss://host/path</c>, or <c>ws://host/path</c> without TLS.
     /// </summary>
     /// <exception cref="FormatException">The text has another format. The message shows the accepted ones.</exception>
     public static PeerAddress Parse(string text) => TryParse(text, out var address)
         ? address
-        : throw new FormatException($"Invalid address '{text}'; use host:port, [ipv6]:port or udp://host:port, with a port from 0 to 65535, wss://host/path, or {UnixRule}.");
+        : throw new FormatException(
+            $"Invalid address '{text}'; use host:port, [ipv6]:port or udp://host:port, with a port from 0 to 65535, "
+                + $"wss://host/path, or {UnixRule}.");
 
     /// <summary>Like <see cref="Parse"/>, but returns false instead of throwing.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, [NotNullWhen(true)] out PeerAddress? address)
@@ -112,7 +119,8 @@ public sealed record PeerAddress
             address = UnixEndPoint.IsPath(path) ? new PeerAddress(UnixEndPoint.Prefix + path, 0) : null;
             return address is not null;
         }
-        if (rest.StartsWith("ws://", StringComparison.OrdinalIgnoreCase) || rest.StartsWith("wss://", StringComparison.OrdinalIgnoreCase))
+        if (rest.StartsWith("ws://", StringComparison.OrdinalIgnoreCase)
+            || rest.StartsWith("wss://", StringComparison.OrdinalIgnoreCase))
         {
             // The text of a URI doesn't contain the zone of a link-local address, so that none is allowed.
             if (Ascii.IsValid(rest)
@@ -152,7 +160,8 @@ public sealed record PeerAddress
 
     /// <summary>
     /// Parses an address that another node sent. It has one spelling for each IP address: 127.0.0.01 becomes 127.0.0.1.
-    /// Otherwise, a host could name the same peer many times. It isn't a URL, because others must not make this node send HTTP requests.
+    /// Otherwise, a host could name the same peer many times. It isn't a URL, because others must not make this node send HTTP
+    /// requests.
     /// </summary>
     internal static bool TryParseReceived(string text, [NotNullWhen(true)] out PeerAddress? address)
     {
@@ -164,7 +173,8 @@ public sealed record PeerAddress
     }
 
     /// <summary>Whether this is a result of <see cref="TryParseReceived"/>, perhaps in another spelling.</summary>
-    internal bool IsSameAs(PeerAddress received) => this == received || (TryParseReceived(HostAndPort, out var own) && own == received);
+    internal bool IsSameAs(PeerAddress received) =>
+        this == received || (TryParseReceived(HostAndPort, out var own) && own == received);
 
     /// <summary><c>udp://host:port</c>, <c>unix:/path</c>, or the URL of a gateway.</summary>
     public override string ToString() => UnixPath is null && WebSocketUri is null ? SchemePrefix + HostAndPort : HostAndPort;

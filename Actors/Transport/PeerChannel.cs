@@ -110,7 +110,8 @@ public sealed class PeerChannel
     /// </summary>
     /// <param name="payloads">The messages. They must not change until the method returns.</param>
     /// <returns>
-    /// How many messages were accepted, and if not all were, why the next one wasn't. The reasons are those of <see cref="TrySend"/>.
+    /// How many messages were accepted, and if not all were, why the next one wasn't. The reasons are those of
+    /// <see cref="TrySend"/>.
     /// </returns>
     public SendBatchResult TrySendBatch(ReadOnlySpan<ReadOnlyMemory<byte>> payloads)
     {
@@ -143,7 +144,8 @@ public sealed class PeerChannel
     }
 
     /// <summary>Compresses a payload for <see cref="TrySendCompressed"/> if the peer allows it and it shrinks.</summary>
-    internal CompressedPayload Compress(ReadOnlySpan<byte> payload) => Compresses(Dial(), payload) ? _compressor.Compress(_services.Compression, payload) : default;
+    internal CompressedPayload Compress(ReadOnlySpan<byte> payload) =>
+        Compresses(Dial(), payload) ? _compressor.Compress(_services.Compression, payload) : default;
 
     /// <summary>Like <see cref="TrySendOwned"/>, but the caller has already tried to compress the payload.</summary>
     internal SendResult TrySendCompressed(ReadOnlyMemory<byte> payload, in CompressedPayload compressed) =>

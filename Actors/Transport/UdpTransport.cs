@@ -103,11 +103,13 @@ public sealed class UdpTransport : IExtension
     public TransportCounters Counters => _core.Services.Counters;
 
     /// <summary>
-    /// Configures each WebSocket to a gateway, such as <c>wss://shop.example/cluster</c>, before it connects: request headers, proxy, certificates. Null: the
-    /// defaults of .NET, which use the proxy of the environment or of the system. Set it before the first message to a gateway.
+    /// Configures each WebSocket to a gateway, such as <c>wss://shop.example/cluster</c>, before it connects: request headers,
+    /// proxy, certificates. Null: the defaults of .NET, which use the proxy of the environment or of the system. Set it before
+    /// the first message to a gateway.
     /// </summary>
     /// <remarks>
-    /// It is called on a thread of the thread pool, again for each new connection, so that it can get a new token. If it throws an exception, the attempt has failed.
+    /// It is called on a thread of the thread pool, again for each new connection, so that it can get a new token. If it throws
+    /// an exception, the attempt has failed.
     /// </remarks>
     public Func<PeerAddress, ClientWebSocketOptions, CancellationToken, ValueTask>? ConfigureWebSocket
     {
@@ -171,12 +173,12 @@ public sealed class UdpTransport : IExtension
     }
 
     /// <summary>
-    /// Registers a handler that gets the messages which have arrived together as one batch: <c>foreach (ReceivedPayload message in
-    /// batch)</c>. That is faster for many small messages. Otherwise like <see cref="Register(string, PayloadHandler)"/>.
+    /// Registers a handler that gets the messages which have arrived together as one batch: <c>foreach (ReceivedPayload message
+    /// in batch)</c>. That is faster for many small messages. Otherwise like <see cref="Register(string, PayloadHandler)"/>.
     /// </summary>
     /// <remarks>
-    /// The next batch begins after the message that the loop has reached last. If the handler throws an exception, only that message
-    /// is dropped. Each call handles at least the first message.
+    /// The next batch begins after the message that the loop has reached last. If the handler throws an exception, only that
+    /// message is dropped. Each call handles at least the first message.
     /// </remarks>
     /// <param name="name">1 to 255 bytes of UTF-8.</param>
     /// <param name="handler">The handler, which is called for each batch.</param>
@@ -193,7 +195,9 @@ public sealed class UdpTransport : IExtension
     public bool Unregister(string name) => _core.Recipients.Unregister(name);
 
     /// <summary>Opens a channel to a named recipient at another node, and starts to connect.</summary>
-    /// <param name="address"><c>host:port</c>, <c>[ipv6]:port</c>, or another form that <see cref="PeerAddress.Parse"/> allows.</param>
+    /// <param name="address">
+    /// <c>host:port</c>, <c>[ipv6]:port</c>, or another form that <see cref="PeerAddress.Parse"/> allows.
+    /// </param>
     /// <param name="kind">The kind of channel.</param>
     /// <param name="recipient">The recipient's name at the peer.</param>
     /// <param name="replyTo">The name of a recipient registered at this node that gets the replies, or null for none.</param>
@@ -228,7 +232,8 @@ public sealed class UdpTransport : IExtension
     /// <exception cref="ArgumentException">The name or an option is invalid.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<StreamResult> SendStreamAsync(
-        PeerAddress peer, string name, FileInfo file, StreamOptions? options = null, CancellationToken cancellationToken = default) =>
+        PeerAddress peer, string name, FileInfo file, StreamOptions? options = null,
+        CancellationToken cancellationToken = default) =>
         _streams.SendAsync(peer, name, () => new FileContent(file.FullName), options, cancellationToken);
 
     /// <summary>
@@ -244,7 +249,8 @@ public sealed class UdpTransport : IExtension
     /// <exception cref="ArgumentException">The name or an option is invalid.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<StreamResult> SendStreamAsync(
-        PeerAddress peer, string name, Stream content, StreamOptions? options = null, CancellationToken cancellationToken = default) =>
+        PeerAddress peer, string name, Stream content, StreamOptions? options = null,
+        CancellationToken cancellationToken = default) =>
         _streams.SendAsync(peer, name, () => new ReaderContent(content), options, cancellationToken);
 
     /// <summary>Sends a sequence of blocks as one content, and waits until the peer has stored it durably.</summary>
@@ -277,14 +283,17 @@ public sealed class UdpTransport : IExtension
         store = store.On(_core.Services.Environment.Disk, _core.Services.Environment.Time);
         lock (_streamReceivers)
         {
-            var replaced = _streamReceivers.TryGetValue(name, out var earlier) ? earlier.DisposeAsync().AsTask() : Task.CompletedTask;
+            var replaced = _streamReceivers.TryGetValue(name, out var earlier)
+                ? earlier.DisposeAsync().AsTask()
+                : Task.CompletedTask;
             var receiver = new StreamReceiver(_core.Services, store, name, replaced);
             Register(name, receiver.OnMessage);
             if (_streamReceivers.Count == 0)
             {
                 // The next start of the program may use the same files at once. The phase has a timeout, so a store that hangs
                 // doesn't prevent the end.
-                CoordinatedShutdown.Get(_core.Services.System).AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "actor-udp-streams", EndStreamsAsync);
+                CoordinatedShutdown.Get(_core.Services.System)
+                    .AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "actor-udp-streams", EndStreamsAsync);
             }
             _streamReceivers[name] = receiver;
             return receiver;
@@ -292,7 +301,9 @@ public sealed class UdpTransport : IExtension
     }
 
     /// <summary>Waits until the connection to a peer is established.</summary>
-    /// <param name="address"><c>host:port</c>, <c>[ipv6]:port</c>, or another form that <see cref="PeerAddress.Parse"/> allows.</param>
+    /// <param name="address">
+    /// <c>host:port</c>, <c>[ipv6]:port</c>, or another form that <see cref="PeerAddress.Parse"/> allows.
+    /// </param>
     /// <param name="cancellationToken">Cancels the wait. The transport continues to connect.</param>
     /// <exception cref="PeerUnavailableException">The peer is unavailable. The transport continues to connect.</exception>
     public Task ConnectAsync(string address, CancellationToken cancellationToken = default) =>
@@ -333,21 +344,25 @@ public sealed class UdpTransport : IExtension
     /// <summary>Sends all accepted messages, closes the connection and removes the peer. A later send connects again.</summary>
     /// <param name="address">The peer.</param>
     /// <returns>A task that completes when the peer is removed, after <c>shutdown-flush-timeout</c> at the latest.</returns>
-    public Task DisconnectAsync(PeerAddress address) => _core.Outbound.Find(address)?.Close(CloseReason.Requested) ?? Task.CompletedTask;
+    public Task DisconnectAsync(PeerAddress address) =>
+        _core.Outbound.Find(address)?.Close(CloseReason.Requested) ?? Task.CompletedTask;
 
     /// <summary>The peers that this node sends to.</summary>
     public IReadOnlyList<PeerStatus> Peers() =>
         [.. _core.Outbound.Where(p => !p.IsResting).Select(p =>
             new PeerStatus(p.Name, p.Connection.State, p.Connection.RemoteUid, p.Connection.Stats) { UsesTcp = p.UsesTcp })];
 
-    /// <summary>Replaces the clock, network and random numbers of an actor system's transport. Call it before <see cref="Get"/>.</summary>
+    /// <summary>
+    /// Replaces the clock, network and random numbers of an actor system's transport. Call it before <see cref="Get"/>.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The transport of the system is already running.</exception>
     internal static void UseEnvironment(ActorSystem system, TransportEnvironment environment)
     {
         if (system.HasExtension<UdpTransport>())
         {
             throw new InvalidOperationException(
-                $"Can't attach an environment to {system.Name}: its transport is already running. Attach it before UdpTransport.Get.");
+                $"Can't attach an environment to {system.Name}: its transport is already running. "
+                    + "Attach it before UdpTransport.Get.");
         }
         TransportEnvironment.Attach(system, environment);
     }
@@ -362,8 +377,8 @@ public sealed class UdpTransport : IExtension
     }
 
     /// <summary>
-    /// Refuses streams unless the program receives them. It needs a moment after the start to call <see cref="ReceiveStreams"/>, in which senders
-    /// that continue a stream must not be refused. They ask again.
+    /// Refuses streams unless the program receives them. It needs a moment after the start to call <see cref="ReceiveStreams"/>,
+    /// in which senders that continue a stream must not be refused. They ask again.
     /// </summary>
     private void RefuseStreams()
     {

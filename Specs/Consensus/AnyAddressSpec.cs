@@ -53,7 +53,8 @@ public sealed class AnyAddressSpec
     {
         private readonly ConcurrentQueue<string> _lines = [];
 
-        public ErrorLines(ActorSystem system) => system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Logger(_lines))), typeof(Error));
+        public ErrorLines(ActorSystem system) =>
+            system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Logger(_lines))), typeof(Error));
 
         public IReadOnlyCollection<string> Lines => _lines;
 

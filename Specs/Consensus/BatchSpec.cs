@@ -24,7 +24,8 @@ public sealed class BatchSpec : IDisposable
             // Some need a batch of their own.
             var payload = new byte[random.Next(200) == 0 ? 40_000 : random.Next(sizeof(int), 300)];
             BitConverter.TryWriteBytes(payload, i);
-            messages[i] = new OutgoingMessage(new MessageHeader(1, 1, (ulong)(2 + (random.Next(10) / 8)), (TrafficClass)(random.Next(20) / 9)), payload);
+            messages[i] = new OutgoingMessage(
+                new MessageHeader(1, 1, (ulong)(2 + (random.Next(10) / 8)), (TrafficClass)(random.Next(20) / 9)), payload);
         }
         Assert.Equal(new MessageBatchResult(MessageResult.Accepted, Count), a.Transport.SendBatch(messages));
 
@@ -33,8 +34,10 @@ public sealed class BatchSpec : IDisposable
             OutgoingMessage[] expected = [.. messages.Where(message => message.Header.To == replica)];
             await engine.Gets(expected.Length);
             Assert.All(Enum.GetValues<TrafficClass>(), traffic => Assert.Equal(
-                expected.Where(message => message.Header.Traffic == traffic).Select(message => Convert.ToHexString(message.Payload.Span)),
-                engine.Messages.Where(message => message.Traffic == traffic).Select(message => Convert.ToHexString(message.Payload))));
+                expected.Where(message => message.Header.Traffic == traffic).Select(message =>
+                    Convert.ToHexString(message.Payload.Span)),
+                engine.Messages.Where(message => message.Traffic == traffic).Select(message =>
+                    Convert.ToHexString(message.Payload))));
         }
     }
 
@@ -46,7 +49,8 @@ public sealed class BatchSpec : IDisposable
         OutgoingMessage small = Message(2, 10), unknown = Message(9, 10), large = Message(2, 2 << 20);
 
         Assert.Equal(new MessageBatchResult(MessageResult.Accepted, 0), a.Transport.SendBatch([]));
-        Assert.Equal(new MessageBatchResult(MessageResult.UnknownReplica, 2), a.Transport.SendBatch([small, small, unknown, small]));
+        Assert.Equal(
+            new MessageBatchResult(MessageResult.UnknownReplica, 2), a.Transport.SendBatch([small, small, unknown, small]));
         Assert.Equal(new MessageBatchResult(MessageResult.TooLarge, 1), a.Transport.SendBatch([small, large]));
         await b.Gets(3);
         await a.DisposeAsync();
@@ -110,11 +114,13 @@ public sealed class BatchSpec : IDisposable
     public void The_example_is_the_compiled_one() =>
         DocumentExample.AssertIn("reference/consensus.md", DocumentExample.Read("Consensus/BatchExample.cs", "example-batch"));
 
-    private static OutgoingMessage Message(ulong to, int size) => new(new MessageHeader(1, 1, to, TrafficClass.Replication), new byte[size]);
+    private static OutgoingMessage Message(ulong to, int size) =>
+        new(new MessageHeader(1, 1, to, TrafficClass.Replication), new byte[size]);
 
     private Engine Start(string name, string settings = "")
     {
-        var system = ActorSystem.Create(name, $"akka.loglevel = OFF, akka.stdout-loglevel = OFF, actor-udp {{ hostname = 127.0.0.1, port = 0, {settings} }}");
+        var system = ActorSystem.Create(
+            name, $"akka.loglevel = OFF, akka.stdout-loglevel = OFF, actor-udp {{ hostname = 127.0.0.1, port = 0, {settings} }}");
         _systems.Add(system);
         return new Engine(system);
     }

@@ -44,18 +44,21 @@ internal sealed class Engine : IConsensusHandler, IAsyncDisposable
     /// <summary>The number of batches that the messages came in.</summary>
     public int Batches { get; private set; }
 
-    public MessageResult Send(ulong to, byte[] payload, TrafficClass traffic = TrafficClass.Replication, ulong shard = 1, ulong from = 1) =>
+    public MessageResult Send(
+        ulong to, byte[] payload, TrafficClass traffic = TrafficClass.Replication, ulong shard = 1, ulong from = 1) =>
         Transport.Send(new MessageHeader(shard, from, to, traffic), payload);
 
     /// <summary>Waits until a number of messages have arrived.</summary>
-    public Task Gets(int count) => Eventually.Holds(() => _messages.Count >= count, () => $"{_messages.Count} of {count} messages arrived");
+    public Task Gets(int count) =>
+        Eventually.Holds(() => _messages.Count >= count, () => $"{_messages.Count} of {count} messages arrived");
 
     public void OnMessages(in MessageBatch batch)
     {
         var count = 0;
         foreach (var message in batch)
         {
-            _messages.Enqueue(new Received(batch.Peer, batch.Traffic, message.Shard, message.From, message.To, message.Payload.ToArray()));
+            _messages.Enqueue(
+                new Received(batch.Peer, batch.Traffic, message.Shard, message.From, message.To, message.Payload.ToArray()));
             count++;
         }
         Assert.Equal(batch.Count, count);
@@ -72,7 +75,8 @@ internal sealed class Engine : IConsensusHandler, IAsyncDisposable
         if (IsBroken)
             throw new InvalidDataException();
         _installing?.Invoke(snapshot);
-        Snapshots.Enqueue((snapshot.Snapshot, [.. snapshot.Files.Select(path => (Path.GetRelativePath(snapshot.Folder, path).Replace('\\', '/'), File.ReadAllBytes(path)))]));
+        Snapshots.Enqueue((snapshot.Snapshot, [.. snapshot.Files.Select(
+            path => (Path.GetRelativePath(snapshot.Folder, path).Replace('\\', '/'), File.ReadAllBytes(path)))]));
         await Processing.WaitAsync(cancellationToken);
     }
 

@@ -100,7 +100,8 @@ public sealed class FailureSpec : IAsyncDisposable
         b.Send(1, [2], from: 2);
         await _engines.Until(() => b.Unreachable.Count == 1);
         var sent = _engines.Network.Traffic("b", "a").Offered;
-        Assert.Equal(Enumerable.Repeat(MessageResult.CircuitOpen, 20), Enumerable.Range(0, 20).Select(_ => b.Send(1, [2], from: 2)));
+        Assert.Equal(
+            Enumerable.Repeat(MessageResult.CircuitOpen, 20), Enumerable.Range(0, 20).Select(_ => b.Send(1, [2], from: 2)));
         await _engines.Pass(0);
         Assert.Equal(sent, _engines.Network.Traffic("b", "a").Offered);
 
@@ -136,7 +137,12 @@ public sealed class FailureSpec : IAsyncDisposable
         _engines.Network.Between("a", "b").Blackhole();
 
         var sent = 1;
-        foreach ((var traffic, var share) in new[] { (TrafficClass.Bulk, 0.5), (TrafficClass.Replication, 0.9), (TrafficClass.Heartbeat, 1.0) })
+        foreach ((var traffic, var share) in new[]
+        {
+            (TrafficClass.Bulk, 0.5),
+            (TrafficClass.Replication, 0.9),
+            (TrafficClass.Heartbeat, 1.0),
+        })
         {
             while (a.Send(2, new byte[1_000], traffic) == MessageResult.Accepted)
             {
@@ -170,7 +176,8 @@ public sealed class FailureSpec : IAsyncDisposable
     [Trait("Category", "Slow")]
     [InlineData("cluster-id = blue", RejectReason.ClusterMismatch)]
     [InlineData("application-version = 3", RejectReason.ApplicationMismatch)]
-    public async Task Nothing_is_delivered_to_another_deployment_or_version_and_both_nodes_know_why(string settings, RejectReason reason)
+    public async Task Nothing_is_delivered_to_another_deployment_or_version_and_both_nodes_know_why(
+        string settings, RejectReason reason)
     {
         Engine a = _engines.Start("a"), b = _engines.Start("b", settings);
         a.Transport.Replicas.Add(1, 2, b.Address);
@@ -231,7 +238,8 @@ public sealed class FailureSpec : IAsyncDisposable
     public async Task A_snapshot_that_its_engine_never_finishes_keeps_the_circuit_of_messages_closed()
     {
         using var folder = new TempFolder();
-        Engine a = _engines.Start("a", PatientStreams), b = _engines.Start("b", PatientStreams, new() { SnapshotFolder = folder.Path });
+        Engine a = _engines.Start("a", PatientStreams),
+            b = _engines.Start("b", PatientStreams, new() { SnapshotFolder = folder.Path });
         a.Transport.Replicas.Add(1, 2, b.Address);
         b.Processing = new TaskCompletionSource().Task;
         var snapshot = a.Transport.SendSnapshotAsync(new Snapshot(1, 1, 2, 1, 1), Content(10));
@@ -246,7 +254,9 @@ public sealed class FailureSpec : IAsyncDisposable
         Assert.Empty(a.Unreachable);
 
         Task Until(Func<bool> condition) =>
-            _engines.Network.Until(Eventually.Holds(condition, () => $"{b.Snapshots.Count} snapshots, {b.Messages.Count} messages"), TimeSpan.FromHours(1));
+            _engines.Network.Until(
+                Eventually.Holds(condition, () => $"{b.Snapshots.Count} snapshots, {b.Messages.Count} messages"),
+                TimeSpan.FromHours(1));
     }
 
     [Fact]
@@ -303,12 +313,14 @@ public sealed class FailureSpec : IAsyncDisposable
         await _engines.Network.Crash("b");
         var snapshot = new Snapshot(1, 1, 2, 1, 1);
 
-        Assert.Equal(SnapshotStatus.UnknownReplica, (await a.Transport.SendSnapshotAsync(snapshot with { To = 3 }, Content(10))).Status);
+        Assert.Equal(
+            SnapshotStatus.UnknownReplica, (await a.Transport.SendSnapshotAsync(snapshot with { To = 3 }, Content(10))).Status);
         var result = await _engines.Network.Until(a.Transport.SendSnapshotAsync(snapshot, Content(10)), TimeSpan.FromMinutes(2));
         Assert.Equal(SnapshotStatus.Unreachable, result.Status);
 
         a.Transport.Replicas.Add(1, 4, new PeerAddress("missing", 9000));
-        result = await _engines.Network.Until(a.Transport.SendSnapshotAsync(snapshot with { To = 4 }, Content(10)), TimeSpan.FromMinutes(2));
+        result = await _engines.Network.Until(
+            a.Transport.SendSnapshotAsync(snapshot with { To = 4 }, Content(10)), TimeSpan.FromMinutes(2));
         Assert.Equal(SnapshotStatus.Unreachable, result.Status);
     }
 
@@ -326,7 +338,10 @@ public sealed class FailureSpec : IAsyncDisposable
         var options = new StreamOptions { Recipient = "consensus.snapshots", Metadata = metadata, ContentId = Guid.NewGuid() };
         var sending = a.Transport.Udp.SendStreamAsync(b.Address, "snapshot", Endless(), options);
         await _engines.Network.Until(hangs.Task, TimeSpan.FromHours(1));
-        await _engines.Network.Until(Eventually.Holds(() => folder.Names.Any(name => Streams.IdleParts.SizeOf(folder[name]) > 0), () => "the snapshot has not begun"), TimeSpan.FromHours(1));
+        await _engines.Network.Until(
+            Eventually.Holds(
+                () => folder.Names.Any(name => Streams.IdleParts.SizeOf(folder[name]) > 0), () => "the snapshot has not begun"),
+            TimeSpan.FromHours(1));
         var interrupted = Next<StreamInterrupted>(b);
         await _engines.Network.Crash("a");
         await _engines.Network.Until(interrupted, TimeSpan.FromMinutes(2));

@@ -31,9 +31,13 @@ public sealed class MessagesSpec : IDisposable
         Assert.Equal(MessageResult.Accepted, a.Send(2, big));
 
         await b.Gets(21);
-        Assert.Equal(Enumerable.Range(0, 20), b.Messages.Where(message => message.Traffic == TrafficClass.Heartbeat).Select(message => (int)message.Payload[0]));
+        Assert.Equal(
+            Enumerable.Range(0, 20),
+            b.Messages.Where(message => message.Traffic == TrafficClass.Heartbeat).Select(message => (int)message.Payload[0]));
         Assert.Equal(big, Assert.Single(b.Messages, message => message.Traffic == TrafficClass.Replication).Payload);
-        Assert.All(b.Messages, message => Assert.Equal((a.Address, 1ul, 1ul, 2ul), (message.Peer, message.Shard, message.From, message.To)));
+        Assert.All(
+            b.Messages,
+            message => Assert.Equal((a.Address, 1ul, 1ul, 2ul), (message.Peer, message.Shard, message.From, message.To)));
     }
 
     /// <summary>The buffers of batches come from a pool, so they contain other data of the process.</summary>
@@ -87,7 +91,8 @@ public sealed class MessagesSpec : IDisposable
         Assert.Equal(MessageResult.Accepted, a.Send(2, [7]));
 
         await b.Gets(3);
-        Assert.Equal(2, b.Messages.Count(message => message.Payload.AsSpan().SequenceEqual(payload) && message.Payload.Length == size));
+        Assert.Equal(
+            2, b.Messages.Count(message => message.Payload.AsSpan().SequenceEqual(payload) && message.Payload.Length == size));
     }
 
     [Fact]
@@ -112,16 +117,19 @@ public sealed class MessagesSpec : IDisposable
         {
             for (var i = 0; i < Count; i++)
             {
-                while (a.Transport.Send(new MessageHeader((ulong)shard, 1, 2, TrafficClass.Replication), new Number(i)) == MessageResult.QueueFull)
+                while (a.Transport.Send(new MessageHeader((ulong)shard, 1, 2, TrafficClass.Replication), new Number(i))
+                    == MessageResult.QueueFull)
                     Thread.Yield();
             }
         })));
 
         await b.Gets(Threads * Count);
         Assert.All(b.Messages.GroupBy(message => message.Shard), shard =>
-            Assert.Equal(Enumerable.Range(0, Count).ToArray(), shard.Select(message => BitConverter.ToInt32(message.Payload)).ToArray()));
+            Assert.Equal(
+                Enumerable.Range(0, Count).ToArray(), shard.Select(message => BitConverter.ToInt32(message.Payload)).ToArray()));
         Assert.InRange(b.Batches, 1, Threads * Count / 5);
-        await Eventually.Holds(() => a.Transport.QueuedBytes(b.Address) == 0, () => $"{a.Transport.QueuedBytes(b.Address)} bytes are queued");
+        await Eventually.Holds(
+            () => a.Transport.QueuedBytes(b.Address) == 0, () => $"{a.Transport.QueuedBytes(b.Address)} bytes are queued");
     }
 
     [Fact]
@@ -185,7 +193,10 @@ public sealed class MessagesSpec : IDisposable
         Assert.Equal("ConsensusOptions.MaximumSnapshots is 0; allowed: 1 to 256.", Problem(new() { MaximumSnapshots = 0 }));
         Assert.Equal("ConsensusOptions.Name is ''; allowed: 1 to 245 bytes of UTF-8.", Problem(new() { Name = "" }));
 
-        Assert.StartsWith("ConsensusOptions.Name is 'consensus', which this actor system already uses", Problem(new()), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "ConsensusOptions.Name is 'consensus', which this actor system already uses",
+            Problem(new()),
+            StringComparison.Ordinal);
 
         string Problem(ConsensusOptions options) => Assert.Throws<ArgumentException>(() => new Engine(system, options)).Message;
     }

@@ -57,7 +57,8 @@ public sealed class OutageSpec : IAsyncLifetime
         Engine a = _engines.Start("a", "give-up-timeout = 6 s"), b = _engines.StartWithDisk("b");
         a.Transport.Replicas.Add(1, 2, b.Address);
         _engines.Network.DiskOf("b").BytesPerSecond = 5_000;
-        var sending = await _engines.Begin("a", () => a.Transport.SendSnapshotAsync(_snapshot, new MemoryStream(new byte[10_000])));
+        var sending = await _engines.Begin(
+            "a", () => a.Transport.SendSnapshotAsync(_snapshot, new MemoryStream(new byte[10_000])));
         await _engines.Pass(1);
 
         _engines.Network.Isolate("b");

@@ -48,7 +48,10 @@ public sealed class ReplicaRegistrySpec : IAsyncDisposable
     {
         var replicas = _engines.Start("a", options: new() { AcceptsAddress = address => address.Host != "x" }).Transport.Replicas;
 
-        Assert.Contains("port", Assert.Throws<ArgumentException>(() => replicas.Add(1, 2, new PeerAddress("y", 0))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "port",
+            Assert.Throws<ArgumentException>(() => replicas.Add(1, 2, new PeerAddress("y", 0))).Message,
+            StringComparison.Ordinal);
         Assert.Contains("x:1", Assert.Throws<ArgumentException>(() => replicas.Add(1, 2, _x)).Message, StringComparison.Ordinal);
         Assert.Throws<ArgumentOutOfRangeException>(() => replicas.Add(1, 0, _y));
         Assert.Null(Resolve(replicas, 1, 2));

@@ -35,7 +35,9 @@ public sealed class SnapshotSpec : IDisposable
         var main = NoiseFile("main", size);
         FileInfo[] all = [NoiseFile("first", size), NoiseFile("empty", 0), main, NoiseFile("last", size + 1)];
 
-        Assert.Equal(new SnapshotResult(SnapshotStatus.Delivered), await a.Transport.SendSnapshotAsync(New(1) with { Data = new byte[] { 7 } }, [main]));
+        Assert.Equal(
+            new SnapshotResult(SnapshotStatus.Delivered),
+            await a.Transport.SendSnapshotAsync(New(1) with { Data = new byte[] { 7 } }, [main]));
         Assert.Equal(new SnapshotResult(SnapshotStatus.Delivered), await a.Transport.SendSnapshotAsync(New(2), all));
 
         Assert.Equal([1, 2], b.Snapshots.Select(received => (int)received.Snapshot.Index));
@@ -54,7 +56,9 @@ public sealed class SnapshotSpec : IDisposable
         var result = await a.Transport.SendSnapshotAsync(New(1), Blocks(100, Task.CompletedTask));
 
         Assert.Equal(SnapshotStatus.Delivered, result.Status);
-        Assert.Equal(Enumerable.Range(0, 100).SelectMany(i => Enumerable.Repeat((byte)i, 10_000)).ToArray(), Assert.Single(b.Snapshots).Files[0].Content);
+        Assert.Equal(
+            Enumerable.Range(0, 100).SelectMany(i => Enumerable.Repeat((byte)i, 10_000)).ToArray(),
+            Assert.Single(b.Snapshots).Files[0].Content);
     }
 
     [Fact]
@@ -62,7 +66,8 @@ public sealed class SnapshotSpec : IDisposable
     {
         (var a, var b) = Pair();
 
-        var result = await a.Transport.SendSnapshotAsync(New(1), Blocks(100, Task.FromException(new InvalidDataException("broken"))));
+        var result = await a.Transport.SendSnapshotAsync(
+            New(1), Blocks(100, Task.FromException(new InvalidDataException("broken"))));
 
         Assert.Equal(SnapshotStatus.ContentFailed, result.Status);
         await NothingIsLeft();
@@ -133,7 +138,9 @@ public sealed class SnapshotSpec : IDisposable
 
         b.Accepts = _ => false;
         await b.DisposeAsync();
-        await using var restarted = new Engine(b.Transport.Udp.Core.Services.System, new ConsensusOptions { SnapshotFolder = _target.Path }) { Accepts = _ => false };
+        await using var restarted = new Engine(
+            b.Transport.Udp.Core.Services.System,
+            new ConsensusOptions { SnapshotFolder = _target.Path }) { Accepts = _ => false };
 
         Assert.Equal(SnapshotStatus.Refused, (await sending).Status);
         Assert.Empty(restarted.Snapshots);
@@ -180,7 +187,8 @@ public sealed class SnapshotSpec : IDisposable
     public async Task All_64_snapshots_to_a_node_can_be_replaced_at_once()
     {
         (var a, var b) = Pair();
-        Task<SnapshotResult>[] older = [.. Enumerable.Range(1, 64).Select(shard => Send(shard, 1, new TaskCompletionSource().Task))];
+        Task<SnapshotResult>[] older =
+            [.. Enumerable.Range(1, 64).Select(shard => Send(shard, 1, new TaskCompletionSource().Task))];
         await Eventually.Holds(() => _target.Names.Count() == 64, () => "not all snapshots have begun");
 
         var newer = await Task.WhenAll(Enumerable.Range(1, 64).Select(shard => Send(shard, 2, Task.CompletedTask)));
@@ -202,9 +210,13 @@ public sealed class SnapshotSpec : IDisposable
         FileInfo first = NoiseFile("first", 5), second = NoiseFile("second", 1_000);
         File.CreateSymbolicLink(_source["link"], first.FullName);
 
-        Assert.Equal(new SnapshotResult(SnapshotStatus.Delivered), await a.Transport.SendSnapshotAsync(New(1), [new FileInfo(_source["link"]), second]));
+        Assert.Equal(
+            new SnapshotResult(SnapshotStatus.Delivered),
+            await a.Transport.SendSnapshotAsync(New(1), [new FileInfo(_source["link"]), second]));
 
-        Assert.Equal([File.ReadAllBytes(first.FullName), File.ReadAllBytes(second.FullName)], Assert.Single(b.Snapshots).Files.Select(file => file.Content));
+        Assert.Equal(
+            [File.ReadAllBytes(first.FullName), File.ReadAllBytes(second.FullName)],
+            Assert.Single(b.Snapshots).Files.Select(file => file.Content));
     }
 
     [Fact]
@@ -217,7 +229,8 @@ public sealed class SnapshotSpec : IDisposable
         var newer = await a.Transport.SendSnapshotAsync(New(6), [NoiseFile("newer", 10)]);
 
         Assert.Equal(
-            [SnapshotStatus.Superseded, SnapshotStatus.Superseded, SnapshotStatus.Delivered], new[] { same, await older, newer }.Select(result => result.Status));
+            [SnapshotStatus.Superseded, SnapshotStatus.Superseded, SnapshotStatus.Delivered],
+            new[] { same, await older, newer }.Select(result => result.Status));
         Assert.Equal(6ul, Assert.Single(b.Snapshots).Snapshot.Index);
         await NothingIsLeft();
     }
@@ -254,7 +267,8 @@ public sealed class SnapshotSpec : IDisposable
         await b.DisposeAsync();
         var folder = Assert.Single(_target.Names);
 
-        await using var restarted = new Engine(b.Transport.Udp.Core.Services.System, new ConsensusOptions { SnapshotFolder = _target.Path });
+        await using var restarted = new Engine(
+            b.Transport.Udp.Core.Services.System, new ConsensusOptions { SnapshotFolder = _target.Path });
         Assert.Equal([folder], _target.Names);
 
         Assert.Equal(SnapshotStatus.Delivered, (await sending).Status);
@@ -270,7 +284,8 @@ public sealed class SnapshotSpec : IDisposable
     {
         (var a, _) = Pair();
         using var cancellation = new CancellationTokenSource();
-        var sending = a.Transport.SendSnapshotAsync(New(1), Blocks(2, new TaskCompletionSource().Task), cancellationToken: cancellation.Token);
+        var sending = a.Transport.SendSnapshotAsync(
+            New(1), Blocks(2, new TaskCompletionSource().Task), cancellationToken: cancellation.Token);
         await Eventually.Holds(() => _target.Names.Any(), () => "the snapshot has not begun");
 
         await cancellation.CancelAsync();
@@ -286,7 +301,11 @@ public sealed class SnapshotSpec : IDisposable
     public async Task A_file_name_that_leaves_the_folder_is_refused(string name)
     {
         (var a, var b) = Pair();
-        var options = new StreamOptions { Recipient = "consensus.snapshots", Metadata = SnapshotFormat.Write(New(1), [new SnapshotFile(name, 1)]) };
+        var options = new StreamOptions
+        {
+            Recipient = "consensus.snapshots",
+            Metadata = SnapshotFormat.Write(New(1), [new SnapshotFile(name, 1)]),
+        };
 
         var result = await a.Transport.Udp.SendStreamAsync(b.Address, "x", new MemoryStream([1]), options);
 
@@ -301,8 +320,10 @@ public sealed class SnapshotSpec : IDisposable
         var file = NoiseFile("main", 1);
 
         await Assert.ThrowsAnyAsync<ArgumentException>(() => a.Transport.SendSnapshotAsync(New(1), []));
-        Assert.Equal(SnapshotStatus.TooLarge, (await a.Transport.SendSnapshotAsync(New(1), [.. Enumerable.Repeat(file, 250_001)])).Status);
-        await Assert.ThrowsAsync<ArgumentException>(() => a.Transport.SendSnapshotAsync(New(1) with { Data = new byte[2_049] }, [file]));
+        Assert.Equal(
+            SnapshotStatus.TooLarge, (await a.Transport.SendSnapshotAsync(New(1), [.. Enumerable.Repeat(file, 250_001)])).Status);
+        await Assert.ThrowsAsync<ArgumentException>(
+            () => a.Transport.SendSnapshotAsync(New(1) with { Data = new byte[2_049] }, [file]));
     }
 
     private static Snapshot New(ulong index, ulong term = 1) => new(1, 1, 2, term, index);

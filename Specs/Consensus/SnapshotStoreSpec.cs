@@ -73,7 +73,8 @@ public sealed class SnapshotStoreSpec : IDisposable
         await using (var target = await _store.OpenAsync(newer, default))
             await target.WriteAsync(new byte[3], default);
         _replica.Has = 8;
-        await Assert.ThrowsAsync<StreamRefusedException>(() => _store.OpenAsync(Offer(8, new SnapshotFile("main", 5)), default).AsTask());
+        await Assert.ThrowsAsync<StreamRefusedException>(
+            () => _store.OpenAsync(Offer(8, new SnapshotFile("main", 5)), default).AsTask());
 
         await using var continued = await _store.OpenAsync(newer, default);
         await using var earlier = continued.OpenStored();
@@ -167,7 +168,8 @@ public sealed class SnapshotStoreSpec : IDisposable
     private static StreamOffer Offer(ulong index, params SnapshotFile[] files)
     {
         var metadata = SnapshotFormat.Write(new Snapshot(1, 1, 2, 1, index), files);
-        return new StreamOffer(Guid.NewGuid(), new PeerAddress("sender", 1), "snapshot", files.Sum(file => file.Length), metadata);
+        return new StreamOffer(
+            Guid.NewGuid(), new PeerAddress("sender", 1), "snapshot", files.Sum(file => file.Length), metadata);
     }
 
     private SnapshotStore NewStore(string folder) =>

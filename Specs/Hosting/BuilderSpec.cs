@@ -104,14 +104,16 @@ public sealed class BuilderSpec
         // HostedNode sets the first one.
         Assert.Equal(
             [100, 1_000, 2_000],
-            new[] { cluster.GossipInterval, cluster.LeaderActionsInterval, sharding.RetryInterval }.Select(time => time.TotalMilliseconds));
+            new[] { cluster.GossipInterval, cluster.LeaderActionsInterval, sharding.RetryInterval }.Select(time =>
+                time.TotalMilliseconds));
     }
 
     [Fact]
     public async Task The_method_in_the_namespace_of_Akka_Hosting_does_the_same()
     {
         await using var node = await HostedNode.Start(akka => ActorUdpConfigurationBuilderExtensions
-            .WithActorUdp(akka, settings => settings with { NodeName = "till", ClusterId = "a" }, null!, settings => settings with { ClusterId = "b" })
+            .WithActorUdp(akka, settings => settings with { NodeName = "till", ClusterId = "a" }, null!, settings =>
+                settings with { ClusterId = "b" })
             .WithRemoting("127.0.0.1", Ports.Reserve()));
 
         var settings = UdpTransport.Get(node.System).Settings;
@@ -122,7 +124,8 @@ public sealed class BuilderSpec
     public async Task Invalid_settings_are_reported_with_their_key()
     {
         var e = await Assert.ThrowsAsync<ConfigurationException>(() => HostedNode.Start(
-            akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp(settings => settings with { OrdinaryLanes = 3 })));
+            akka =>
+                akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp(settings => settings with { OrdinaryLanes = 3 })));
 
         Assert.Contains("actor-udp.ordinary-lanes = 3", e.Message, StringComparison.Ordinal);
     }

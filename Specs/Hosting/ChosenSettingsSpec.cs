@@ -105,7 +105,8 @@ public sealed class ChosenSettingsSpec
         ];
 
         Assert.All(
-            errors, error => Assert.Contains("is empty, as an unset variable leaves it", error.Message, StringComparison.Ordinal));
+            errors,
+            error => Assert.Contains("is empty, as an unset variable leaves it", error.Message, StringComparison.Ordinal));
     }
 
     [Fact]

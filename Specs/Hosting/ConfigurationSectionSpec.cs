@@ -24,8 +24,11 @@ public sealed class ConfigurationSectionSpec
     [InlineData("""{ "ActorUdp": { "BatchIo": "off" } }""", "batch-io = off")]
     [InlineData("""{ "ActorUdp": { "BulkShare": 0.25 } }""", "bulk-share = 0.25")]
     [InlineData("""{ "ActorUdp": { "IdleStrategy": "Backoff" } }""", "idle-strategy = backoff")]
-    [InlineData("""{ "ActorUdp": { "Tls": { "Certificate": { "StoreLocation": "LocalMachine" } } } }""", "tls.certificate.store-location = local-machine")]
-    [InlineData("""{ "ActorUdp": { "ThreadSafeSerializers": ["json", "bytes"] } }""", "thread-safe-serializers = [\"json\", \"bytes\"]")]
+    [InlineData(
+        """{ "ActorUdp": { "Tls": { "Certificate": { "StoreLocation": "LocalMachine" } } } }""",
+        "tls.certificate.store-location = local-machine")]
+    [InlineData(
+        """{ "ActorUdp": { "ThreadSafeSerializers": ["json", "bytes"] } }""", "thread-safe-serializers = [\"json\", \"bytes\"]")]
     [InlineData("""{ "ActorUdp": { "FastMessages": [] } }""", "fast-messages = []")]
     [InlineData("""{ "ActorUdp": { "NodeName": "a \"b\" \\ # ${c}" } }""", "node-name = \"a \\\"b\\\" \\\\ # ${c}\"")]
     public async Task Values_may_be_written_as_in_NET_or_as_in_HOCON(string json, string line) =>
@@ -78,14 +81,18 @@ public sealed class ConfigurationSectionSpec
             .WithActorUdp(settings => settings with { NodeName = "code" }));
 
         var settings = UdpTransport.Get(node.System).Settings;
-        Assert.Equal(("code", "default", TimeSpan.FromMinutes(1)), (settings.NodeName, settings.ClusterId, settings.GiveUpTimeout));
+        Assert.Equal(
+            ("code", "default", TimeSpan.FromMinutes(1)), (settings.NodeName, settings.ClusterId, settings.GiveUpTimeout));
     }
 
     [Theory]
     [InlineData("""{ "MaximumMessageSize": "big" }""", "ActorUdp:MaximumMessageSize = big: must be a size from ")]
     [InlineData("""{ "maximum-message-size": "big" }""", "ActorUdp:maximum-message-size = big: must be a size from ")]
     [InlineData("""{ "HeartbeatInterval": "-00:00:01" }""", "ActorUdp:HeartbeatInterval = -00:00:01: must be a duration from ")]
-    [InlineData("""{ "IdleTimeout": 90 }""", "ActorUdp:IdleTimeout = 90: must be a duration from 200 ms to 24 h. The unit is missing, so 90 means 90 ms. Write for example 90 s")]
+    [InlineData(
+        """{ "IdleTimeout": 90 }""",
+        "ActorUdp:IdleTimeout = 90: must be a duration from 200 ms to 24 h. The unit is missing, so 90 means 90 ms. "
+            + "Write for example 90 s")]
     [InlineData("""{ "GracePeriod": "1m30s" }""", "to 1 h. Write one number and one unit, for example 90 s")]
     [InlineData("""{ "BatchIo": 1 }""", "ActorUdp:BatchIo = 1: must be true or false")]
     [InlineData("""{ "OrdinaryLanes": null }""", "ActorUdp:OrdinaryLanes: is null, but must be ")]
@@ -94,16 +101,26 @@ public sealed class ConfigurationSectionSpec
     [InlineData("""{ "Tls": true }""", "ActorUdp:Tls = True: must be a section")]
     [InlineData("""{ "Tls": { "PeerNames": "a" } }""", "ActorUdp:Tls:PeerNames = a: must be a list of texts")]
     [InlineData("""{ "ResetSecret": "short" }""", "ActorUdp:ResetSecret = (secret): must be text of at least 16 characters")]
-    [InlineData("""{ "Port": 9000 }""", "ActorUdp:Port = 9000: is not allowed, because ActorUdp uses the address of WithRemoting.")]
+    [InlineData(
+        """{ "Port": 9000 }""", "ActorUdp:Port = 9000: is not allowed, because ActorUdp uses the address of WithRemoting.")]
     [InlineData("""{ "NodeName": "a", "node-name": "b" }""", ": is also set as ActorUdp:")]
-    [InlineData("""{ "HeartbeatInterval": "2 s", "UnreachableTimeout": "5 s" }""", "ActorUdp:UnreachableTimeout = 5 s: must be more than 3 × HeartbeatInterval; ")]
-    [InlineData("""{ "SendQueue": { "low-watermark": 0.8, "HighWatermark": 0.75 } }""", "ActorUdp:SendQueue:low-watermark = 0.8: must be less than SendQueue:HighWatermark (SendQueue:HighWatermark = 0.75)")]
+    [InlineData(
+        """{ "HeartbeatInterval": "2 s", "UnreachableTimeout": "5 s" }""",
+        "ActorUdp:UnreachableTimeout = 5 s: must be more than 3 × HeartbeatInterval; ")]
+    [InlineData(
+        """{ "SendQueue": { "low-watermark": 0.8, "HighWatermark": 0.75 } }""",
+        "ActorUdp:SendQueue:low-watermark = 0.8: must be less than SendQueue:HighWatermark (SendQueue:HighWatermark = 0.75)")]
     [InlineData("""{ "Tls": { "PeerNames": [] } }""", "ActorUdp:Tls:PeerNames: is empty")]
-    [InlineData("""{ "Tls": { "TrustedCas": "a" } }""", "ActorUdp:Tls:TrustedCas: unknown key, so this node wouldn't use TLS as intended")]
-    [InlineData("""{ "Tls": { "Enabled": true } }""", "ActorUdp:Tls:Certificate:Path = \"\": must be a folder with tls.crt, tls.key and ca.crt")]
+    [InlineData(
+        """{ "Tls": { "TrustedCas": "a" } }""",
+        "ActorUdp:Tls:TrustedCas: unknown key, so this node wouldn't use TLS as intended")]
+    [InlineData(
+        """{ "Tls": { "Enabled": true } }""",
+        "ActorUdp:Tls:Certificate:Path = \"\": must be a folder with tls.crt, tls.key and ca.crt")]
     public void Errors_name_the_key_as_it_is_written(string section, string error)
     {
-        var e = Assert.Throws<ConfigurationException>(() => Configure(Json($$"""{ "ActorUdp": {{section}} }""").GetSection("ActorUdp")));
+        var e = Assert.Throws<ConfigurationException>(
+            () => Configure(Json($$"""{ "ActorUdp": {{section}} }""").GetSection("ActorUdp")));
 
         Assert.Contains(error, e.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("actor-udp", e.Message, StringComparison.Ordinal);
@@ -121,8 +138,12 @@ public sealed class ConfigurationSectionSpec
 
     [Theory]
     [Trait("Category", "Slow")]
-    [InlineData("""{ "MaximumMesageSize": 1 }""", "ActorUdp:MaximumMesageSize: unknown key, ignored. Did you mean ActorUdp:MaximumMessageSize?")]
-    [InlineData("""{ "Tls": { "RefreshIntervall": "1 s" } }""", "ActorUdp:Tls:RefreshIntervall: unknown key, ignored. Did you mean ActorUdp:Tls:RefreshInterval?")]
+    [InlineData(
+        """{ "MaximumMesageSize": 1 }""",
+        "ActorUdp:MaximumMesageSize: unknown key, ignored. Did you mean ActorUdp:MaximumMessageSize?")]
+    [InlineData(
+        """{ "Tls": { "RefreshIntervall": "1 s" } }""",
+        "ActorUdp:Tls:RefreshIntervall: unknown key, ignored. Did you mean ActorUdp:Tls:RefreshInterval?")]
     [InlineData("""{ "Cats": { "and \"dogs\"": 1 } }""", "ActorUdp:Cats: unknown key, ignored")]
     [InlineData("""{ "GracePeriod": "00:30" }""", "two parts are hours and minutes, so it means 30 minutes. Write 30 s or 30 m")]
     public async Task Unknown_keys_and_doubtful_values_are_logged(string section, string warning)
@@ -155,7 +176,8 @@ public sealed class ConfigurationSectionSpec
             ["ActorUdp:Tls:Certificate:Path"] = folder.Path,
             ["ActorUdp:Tls:PeerNames:0"] = "node",
         }).AddInMemoryCollection(trustedCa is null ? [] : [new("ActorUdp:Tls:TrustedCa", folder[trustedCa])]).Build();
-        Task<HostedNode> Start() => HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp(configuration.GetSection("ActorUdp")));
+        Task<HostedNode> Start() => HostedNode.Start(
+            akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp(configuration.GetSection("ActorUdp")));
 
         await using HostedNode a = await Start(), b = await Start();
 
@@ -168,7 +190,8 @@ public sealed class ConfigurationSectionSpec
     private static IConfigurationRoot Json(string json) =>
         new ConfigurationBuilder().AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(json))).Build();
 
-    private static void Configure(IConfiguration section) => new AkkaConfigurationBuilder(new ServiceCollection(), "shop").WithActorUdp(section);
+    private static void Configure(IConfiguration section) =>
+        new AkkaConfigurationBuilder(new ServiceCollection(), "shop").WithActorUdp(section);
 
     private static async Task<UdpSettings> Settings(IConfiguration configuration)
     {

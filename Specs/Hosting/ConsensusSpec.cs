@@ -42,7 +42,8 @@ public sealed class ConsensusSpec
     [InlineData(true)]
     public async Task Messages_that_arrive_before_the_engine_has_started_wait_for_it(bool hasTransport)
     {
-        using IHost a = Build(services => services.AddConsensus<Engine>()), b = Build(services => services.AddConsensus<Engine>());
+        using IHost a = Build(services => services.AddConsensus<Engine>()),
+            b = Build(services => services.AddConsensus<Engine>());
         await a.StartAsync();
         var sender = a.Services.GetRequiredService<ConsensusTransport>();
 
@@ -63,7 +64,8 @@ public sealed class ConsensusSpec
 
         var engine = b.Services.GetRequiredService<Engine>();
         await Eventually.Holds(() => engine.Messages.Count == 9, () => $"{engine.Messages.Count} of 9 messages arrived");
-        Assert.All(engine.Messages.GroupBy(message => message.Traffic), alike => Assert.Equal([0, 1, 2], alike.Select(m => m.Number)));
+        Assert.All(
+            engine.Messages.GroupBy(message => message.Traffic), alike => Assert.Equal([0, 1, 2], alike.Select(m => m.Number)));
         Assert.True(engine.Transport.Replicas.TryResolve(1, 1, out _));
         await Task.WhenAll(a.StopAsync(), b.StopAsync());
     }

@@ -12,7 +12,8 @@ public sealed class HealthCheckSpec
     {
         await using var other = await HostedNode.StartRemoting();
         await using var node = await HostedNode.Start(
-            akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp(options => options.Path = Configuration.PathKind.Tcp));
+            akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp(options =>
+                options.Path = Configuration.PathKind.Tcp));
         await node.Reach(other);
 
         await AssertHealth(node, HealthStatus.Healthy, "Messages use TCP (actor-udp.path).");
@@ -27,7 +28,10 @@ public sealed class HealthCheckSpec
         await first.Reach(second);
         await first.HasPath(second, RemotePath.Tcp);
 
-        await AssertHealth(first, HealthStatus.Degraded, $"Messages to {second.Address} use TCP, because UDP doesn't work or that node is overloaded.");
+        await AssertHealth(
+            first,
+            HealthStatus.Degraded,
+            $"Messages to {second.Address} use TCP, because UDP doesn't work or that node is overloaded.");
         await AssertHealth(second, HealthStatus.Degraded, $"UDP port {port} isn't open. Stop the process that uses it");
         Assert.Equal("Tcp", (await first.Health()).Entries["actor-udp"].Data[second.Address.ToString()]);
     }
@@ -75,7 +79,8 @@ public sealed class HealthCheckSpec
                 UdpTransport.UseEnvironment(system, TransportEnvironment.System with { Time = time });
             return [];
         });
-        await using var node = await HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp().AddSetup(clock));
+        await using var node = await HostedNode.Start(
+            akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp().AddSetup(clock));
         var other = await HostedNode.StartRemoting();
         await node.Reach(other);
         var address = other.Address;

@@ -98,7 +98,8 @@ internal sealed class HostedNode : IAsyncDisposable
             && !Cluster.Get(System).IsTerminated)
         {
             var core = System.ActorSelection("/system/cluster/core/daemon");
-            for (var attempt = 0; attempt < 100 && (await core.Ask<ActorIdentity>(new Identify(0), _timeout)).Subject is null; attempt++)
+            for (var attempt = 0; attempt < 100
+                && (await core.Ask<ActorIdentity>(new Identify(0), _timeout)).Subject is null; attempt++)
                 await Task.Delay(10);
         }
         await _host.StopAsync().WaitAsync(_timeout);

@@ -71,7 +71,9 @@ internal sealed class LoopbackCapture : IDisposable
             var ip = packet[EthernetHeader..];
             var isKnown = (ProtocolType)ip[9] is ProtocolType.Udp or ProtocolType.Tcp;
             var content = ip[(4 * (ip[0] & 15))..];
-            if (isKnown && (_ports.Contains(BinaryPrimitives.ReadUInt16BigEndian(content)) || _ports.Contains(BinaryPrimitives.ReadUInt16BigEndian(content[2..]))))
+            if (isKnown
+                && (_ports.Contains(BinaryPrimitives.ReadUInt16BigEndian(content))
+                    || _ports.Contains(BinaryPrimitives.ReadUInt16BigEndian(content[2..]))))
             {
                 packets.Write(content);
                 if (content.EndsWith(Encoding.UTF8.GetBytes(End)))

@@ -23,14 +23,17 @@ public sealed class MissingSectionSpec
             .WithActorUdp(options =>
             {
                 options.Settings = defaults => defaults with { NodeName = "till" };
-                options.Tls = hasTls ? new TlsOptions { Certificate = () => certificate, TrustedAuthorities = [authority.Certificate] } : null;
+                options.Tls = hasTls
+                    ? new TlsOptions { Certificate = () => certificate, TrustedAuthorities = [authority.Certificate] }
+                    : null;
             })
             .AddHocon(settings.GetSection("actor-udp"), mode));
 
         await using HostedNode a = await Start(), b = await Start();
 
         await a.Reach(b);
-        Assert.Equal(("till", hasTls), (UdpTransport.Get(a.System).Settings.NodeName, UdpTransport.Get(a.System).Settings.TlsEnabled));
+        Assert.Equal(
+            ("till", hasTls), (UdpTransport.Get(a.System).Settings.NodeName, UdpTransport.Get(a.System).Settings.TlsEnabled));
         await a.HasPath(b, RemotePath.Udp);
     }
 }

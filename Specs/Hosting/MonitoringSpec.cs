@@ -12,7 +12,9 @@ using OpenTelemetry.Metrics;
 
 namespace ActorUdp.Specs.Hosting;
 
-/// <summary>What Prometheus gets from a node has the metrics and labels that the alerts and the dashboard of Hosts/Samples/Monitoring use.</summary>
+/// <summary>
+/// What Prometheus gets from a node has the metrics and labels that the alerts and the dashboard of Hosts/Samples/Monitoring use.
+/// </summary>
 public sealed partial class MonitoringSpec
 {
     private static readonly string _samples = Path.Combine(Readme.Repository, "Hosts", "Samples", "Monitoring");
@@ -22,24 +24,31 @@ public sealed partial class MonitoringSpec
     public async Task All_queries_have_a_result()
     {
         var scrape = await Scrape();
-        string[] alerts = [.. ExpressionPattern().Matches(File.ReadAllText(Path.Combine(_samples, "alerts.yml"))).Select(match => match.Groups[1].Value)];
+        string[] alerts = [.. ExpressionPattern().Matches(File.ReadAllText(Path.Combine(_samples, "alerts.yml"))).Select(match =>
+            match.Groups[1].Value)];
         var dashboard = JsonNode.Parse(File.ReadAllText(Path.Combine(_samples, "dashboard.json")))!;
-        JsonNode[] targets = [.. dashboard["panels"]!.AsArray().SelectMany(panel => panel!["targets"]!.AsArray()).Select(target => target!)];
+        JsonNode[] targets =
+            [.. dashboard["panels"]!.AsArray().SelectMany(panel => panel!["targets"]!.AsArray()).Select(target => target!)];
 
         Assert.NotEmpty(alerts);
         Assert.NotEmpty(targets);
         Assert.All(alerts, alert => AssertFound(alert, [], scrape));
         Assert.All(targets, target => AssertFound(
-            (string)target["expr"]!, LegendPattern().Matches((string)target["legendFormat"]!).Select(match => match.Groups[1].Value), scrape));
+            (string)target["expr"]!,
+            LegendPattern().Matches((string)target["legendFormat"]!).Select(match => match.Groups[1].Value),
+            scrape));
     }
 
     [Fact]
     public void The_document_has_the_code_that_exports_them()
     {
-        var code = File.ReadAllText(Path.Combine(Readme.Repository, "Specs", "Hosting", "MonitoringSpec.cs")).ReplaceLineEndings("\n");
+        var code =
+            File.ReadAllText(Path.Combine(Readme.Repository, "Specs", "Hosting", "MonitoringSpec.cs")).ReplaceLineEndings("\n");
         var document = File.ReadAllText(Path.Combine(Readme.Repository, "docs", "guide", "monitoring.md"))
             .ReplaceLineEndings("\n");
-        var example = Assert.Single(document.Split("```csharp\n")[1..], block => block.Contains("AddOpenTelemetry", StringComparison.Ordinal)).Split("```")[0];
+        var example = Assert.Single(
+            document.Split("```csharp\n")[1..], block => block.Contains("AddOpenTelemetry", StringComparison.Ordinal))
+            .Split("```")[0];
 
         Assert.All(example.Split('\n'), line => Assert.Contains(line.Trim(), code, StringComparison.Ordinal));
     }
@@ -53,10 +62,12 @@ public sealed partial class MonitoringSpec
         Assert.All(shown, label => Assert.Contains(label, groups));
         foreach (Match selector in selectors)
         {
-            var found = scrape.Where(series => series.Name == selector.Groups["name"].Value && groups.All(series.Labels.ContainsKey));
+            var found = scrape.Where(
+                series => series.Name == selector.Groups["name"].Value && groups.All(series.Labels.ContainsKey));
             foreach (Match condition in ConditionPattern().Matches(selector.Groups["conditions"].Value))
                 found = found.Where(series => Holds(series, condition));
-            Assert.True(found.Any(), $"{selector.Value} isn't in the scrape, or not with the labels {string.Join(", ", groups)}.");
+            Assert.True(
+                found.Any(), $"{selector.Value} isn't in the scrape, or not with the labels {string.Join(", ", groups)}.");
         }
     }
 
@@ -98,7 +109,8 @@ public sealed partial class MonitoringSpec
         var echo = a.System.ActorSelection($"{b.Address}/user/echo");
         await echo.Ask("question", TimeSpan.FromMinutes(1));
         await Eventually.Holds(
-            () => UdpTransport.Get(a.System).Core.Services.Remoting!.ReadStatistics()!.Requests.Length > 1, () => "It isn't counted.");
+            () => UdpTransport.Get(a.System).Core.Services.Remoting!.ReadStatistics()!.Requests.Length > 1,
+            () => "It isn't counted.");
         using var http = new HttpClient();
         foreach (var path in (string[])["metrics", "actor-udp/", "actor-udp/status", "actor-udp/dashboard.js"])
         {

@@ -76,7 +76,8 @@ public sealed class OptionsSpec
         var cluster = Cluster.Get(node.System);
         await cluster.JoinAsync(cluster.SelfAddress);
 
-        Assert.Throws<Akka.Remote.RemoteTransportException>(() => node.System.ActorSelection("akka.ssl.tcp://shop@127.0.0.1:1/user/cart"));
+        Assert.Throws<Akka.Remote.RemoteTransportException>(
+            () => node.System.ActorSelection("akka.ssl.tcp://shop@127.0.0.1:1/user/cart"));
 
         await Eventually.Holds(() => node.Health().Result.Status != HealthStatus.Healthy, () => "The node is healthy.");
         var entry = (await node.Health()).Entries["actor-udp"];

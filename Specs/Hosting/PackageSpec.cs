@@ -72,7 +72,8 @@ public sealed partial class PackageSpec(PackageSpec.Feed feed) : IClassFixture<P
         File.WriteAllText(_folder["Observer.cs"], Observer);
         await Run("dotnet", "build", "--output", "program");
 
-        using Process first = Start(_folder, "dotnet", "program/Shop.dll"), second = Start(_folder, "dotnet", "program/Shop.dll", "0");
+        using Process first = Start(_folder, "dotnet", "program/Shop.dll"),
+            second = Start(_folder, "dotnet", "program/Shop.dll", "0");
         try
         {
             var healths = await Task.WhenAll(Health(first), Health(second)).WaitAsync(_timeout);
@@ -123,7 +124,10 @@ public sealed partial class PackageSpec(PackageSpec.Feed feed) : IClassFixture<P
         var cached = Directory.GetFiles(_folder["packages"], "ActorUdp.Remote.dll", SearchOption.AllDirectories);
         Assert.NotEmpty(cached);
         Assert.All(cached, file => Assert.Equal(-1, File.ReadAllBytes(file).AsSpan().IndexOf("ActorUdp.TestKit.Rewritten"u8)));
-        Assert.Contains("in 2000: False", await Run("dotnet", "run", "--project", "Test", "-p:ActorUdpVirtualClock=false"), StringComparison.Ordinal);
+        Assert.Contains(
+            "in 2000: False",
+            await Run("dotnet", "run", "--project", "Test", "-p:ActorUdpVirtualClock=false"),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -134,7 +138,10 @@ public sealed partial class PackageSpec(PackageSpec.Feed feed) : IClassFixture<P
         await UseFeed();
         await Run("dotnet", "new", "web", "--output", "Shop", "--no-restore");
         await Run("dotnet", "add", "Shop", "package", "ActorUdp.Hosting", "--version", feed.Version);
-        File.Copy(Path.Combine(Readme.Repository, "Hosts", "Samples", "Kubernetes", "Program.cs"), _folder["Shop/Program.cs"], overwrite: true);
+        File.Copy(
+            Path.Combine(Readme.Repository, "Hosts", "Samples", "Kubernetes", "Program.cs"),
+            _folder["Shop/Program.cs"],
+            overwrite: true);
         await Run("dotnet", "new", "console", "--output", "Compare", "--no-restore");
         await Run("dotnet", "add", "Compare", "reference", "Shop");
         await Run("dotnet", "add", "Compare", "package", "ActorUdp.TestKit.Hosting", "--version", feed.Version);
@@ -154,7 +161,8 @@ public sealed partial class PackageSpec(PackageSpec.Feed feed) : IClassFixture<P
     {
         var guide = File.ReadAllText(Path.Combine(Readme.Repository, "docs", "guide", "test.md")).ReplaceLineEndings("\n");
         var versions = XDocument.Load(Path.Combine(Readme.Repository, "Directory.Packages.props")).Descendants("PackageVersion");
-        string[] others = ["Akka.Cluster.Tools", "Akka.TestKit.Xunit2", "Microsoft.NET.Test.Sdk", "xunit", "xunit.runner.visualstudio"];
+        string[] others =
+            ["Akka.Cluster.Tools", "Akka.TestKit.Xunit2", "Microsoft.NET.Test.Sdk", "xunit", "xunit.runner.visualstudio"];
         await UseFeed();
         Directory.CreateDirectory(_folder["Tests"]);
         File.WriteAllText(_folder["Tests/DeskSpec.cs"], BlockOf(guide, "csharp"));
@@ -178,17 +186,20 @@ public sealed partial class PackageSpec(PackageSpec.Feed feed) : IClassFixture<P
         Assert.Contains("DeskSpec.The_desk_moves_when_its_node_crashes", output, StringComparison.Ordinal);
 
         string Reference(string id) =>
-            $"<PackageReference Include='{id}' {versions.Single(version => version.Attribute("Include")?.Value == id).Attribute("Version")} />";
+            $"<PackageReference Include='{id}' "
+            + $"{versions.Single(version => version.Attribute("Include")?.Value == id).Attribute("Version")} />";
     }
 
     [Fact]
     [Trait("Runs", "Audit")]
     public async Task The_installed_tool_runs_from_any_folder()
     {
-        await Run("dotnet", "tool", "install", "ActorUdp.Cli", "--version", feed.Version, "--tool-path", "tool", "--source", feed.Path);
+        await Run(
+            "dotnet", "tool", "install", "ActorUdp.Cli", "--version", feed.Version, "--tool-path", "tool", "--source", feed.Path);
         File.WriteAllText(_folder["app.hocon"], "actor-udp.port = 9000");
 
-        var output = await Run(_folder[Path.Combine("tool", OperatingSystem.IsWindows() ? "actorudp.exe" : "actorudp")], "check", "app.hocon");
+        var output = await Run(
+            _folder[Path.Combine("tool", OperatingSystem.IsWindows() ? "actorudp.exe" : "actorudp")], "check", "app.hocon");
 
         Assert.Contains("no mistakes", output, StringComparison.Ordinal);
     }
@@ -464,10 +475,13 @@ public sealed partial class PackageSpec(PackageSpec.Feed feed) : IClassFixture<P
         public string Path => _folder.Path;
 
         /// <summary>Each build of packages has its own.</summary>
-        public string Version => Directory.GetFiles(Path, "ActorUdp.Cli.*.nupkg").Select(file => System.IO.Path.GetFileNameWithoutExtension(file)["ActorUdp.Cli.".Length..]).Single();
+        public string Version =>
+            Directory.GetFiles(Path, "ActorUdp.Cli.*.nupkg")
+                .Select(file => System.IO.Path.GetFileNameWithoutExtension(file)["ActorUdp.Cli.".Length..]).Single();
 
         public Task InitializeAsync() => Run(
-            _folder, System.IO.Path.Combine(Readme.Repository, OperatingSystem.IsWindows() ? "actorudp.cmd" : "actorudp"), "pack", Path);
+            _folder, System.IO.Path.Combine(Readme.Repository, OperatingSystem.IsWindows() ? "actorudp.cmd" : "actorudp"),
+            "pack", Path);
 
         public Task DisposeAsync()
         {

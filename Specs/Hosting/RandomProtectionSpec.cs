@@ -199,7 +199,8 @@ public sealed class RandomProtectionSpec : IDisposable
             ("a copy of akka.hocon", random.Next(2) == 0 ? ReferenceText.Value : ReferenceText.WithAllKeys),
             ("DefaultConfig()", UdpSettings.DefaultConfig()),
             ("a part of akka.hocon", "actor-udp.tls { secret-file = \"\", mode = auto, enabled = auto, peer-names = [] }"),
-            ("empty texts in code", new UdpSettings { TlsSecretFile = "", TlsCertificatePath = "", TlsPeerNames = [] }.ToConfig()),
+            ("empty texts in code",
+                new UdpSettings { TlsSecretFile = "", TlsCertificatePath = "", TlsPeerNames = [] }.ToConfig()),
         ];
         var mistake = mistakes[random.Next(mistakes.Length)];
         _story.Add(mistake.Name);

@@ -65,9 +65,10 @@ public sealed class RefusedSeedSpec : IDisposable
     [Trait("Category", "Slow")]
     public async Task The_certificate_of_a_seed_node_with_DotNetty_counts_too()
     {
-        await using var seed = await Found(HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithClustering()
-            .AddHocon("akka.remote.dot-netty.tcp.enable-ssl = on", HoconAddMode.Prepend)
-            .AddSetup(new DotNettySslSetup(_old.Issue("seed", ["127.0.0.1"]), true))));
+        await using var seed = await Found(
+            HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithClustering()
+                .AddHocon("akka.remote.dot-netty.tcp.enable-ssl = on", HoconAddMode.Prepend)
+                .AddSetup(new DotNettySslSetup(_old.Issue("seed", ["127.0.0.1"]), true))));
         await using var first = await Start(tls: Write("first", _new, _new));
 
         await IsHeldBack(first, seed, "issued by CN=old authority");

@@ -6,7 +6,8 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Specs.Hosting;
 
 /// <summary>
-/// A folder as Kubernetes mounts a secret: its files are links through the link <c>..data</c>, which Kubernetes replaces when the secret has changed.
+/// A folder as Kubernetes mounts a secret: its files are links through the link <c>..data</c>, which Kubernetes replaces when the
+/// secret has changed.
 /// </summary>
 public sealed class SecretVolumeSpec
 {
@@ -35,14 +36,20 @@ public sealed class SecretVolumeSpec
         Directory.Delete(volume["..1"], recursive: true);
 
         await Eventually.Holds(
-            () => tls.Certificate.Thumbprint == after.Thumbprint && tls.Rules.ChainPolicy().CustomTrustStore[0].Thumbprint == second.Certificate.Thumbprint,
+            () => tls.Certificate.Thumbprint == after.Thumbprint
+                && tls.Rules.ChainPolicy().CustomTrustStore[0].Thumbprint == second.Certificate.Thumbprint,
             () => $"The node still uses {tls.Certificate}");
     }
 
     private static void Update(TempFolder volume, string version, X509Certificate2 certificate, CertificateAuthority authority)
     {
         Directory.CreateDirectory(volume[version]);
-        string[] contents = [CertificateAuthority.ExportPem(certificate), CertificateAuthority.ExportKeyPem(certificate), CertificateAuthority.ExportPem(authority.Certificate)];
+        string[] contents =
+        [
+            CertificateAuthority.ExportPem(certificate),
+            CertificateAuthority.ExportKeyPem(certificate),
+            CertificateAuthority.ExportPem(authority.Certificate),
+        ];
         foreach ((var file, var content) in _files.Zip(contents))
             File.WriteAllText(Path.Combine(volume[version], file), content);
 

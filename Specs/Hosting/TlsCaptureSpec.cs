@@ -16,7 +16,8 @@ public sealed class TlsCaptureSpec
 
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
-    private static readonly string[] _texts = [Payload, ActorName, $"/user/{ActorName}", SystemName, ClusterId, typeof(KnownMessage).FullName!];
+    private static readonly string[] _texts =
+        [Payload, ActorName, $"/user/{ActorName}", SystemName, ClusterId, typeof(KnownMessage).FullName!];
 
     [CaptureTheory]
     [InlineData(RemotePath.Udp)]
@@ -27,7 +28,8 @@ public sealed class TlsCaptureSpec
         using var certificate = authority.Issue("node", ["127.0.0.1"]);
 
         Assert.Equal(_texts, await Capture(path, null));
-        Assert.Empty(await Capture(path, new TlsOptions { Certificate = () => certificate, TrustedAuthorities = [authority.Certificate] }));
+        Assert.Empty(await Capture(
+            path, new TlsOptions { Certificate = () => certificate, TrustedAuthorities = [authority.Certificate] }));
     }
 
     /// <summary>Captures everything between two nodes that form a cluster and exchange a message.</summary>

@@ -44,7 +44,8 @@ public sealed class TlsClusterSpec : IDisposable
 
         var answered = await Task.WhenAll(loads).WaitAsync(_timeout);
         Assert.All(answered, count => Assert.True(count > MessagesUnderWay));
-        Assert.All(nodes, node => Assert.All(UdpTransport.Get(node.System).Core.Inbound, link => Assert.True(link.Connection.Peer.IsEncrypted)));
+        Assert.All(nodes, node =>
+            Assert.All(UdpTransport.Get(node.System).Core.Inbound, link => Assert.True(link.Connection.Peer.IsEncrypted)));
 
         // New connections use the new certificates.
         Write("d", _new.Issue("d", _hosts), _new);
@@ -52,7 +53,11 @@ public sealed class TlsClusterSpec : IDisposable
         await Task.WhenAll(nodes.Append(d).Select(node => node.HasMembers(4)));
         Write("e", _old.Issue("e", _hosts), _new);
         await using var e = await Start("e");
-        await IsRefused(e, d, "it was issued by CN=old authority, but this node trusts only the authorities CN=new authority", "no trusted authority has issued the certificate");
+        await IsRefused(
+            e,
+            d,
+            "it was issued by CN=old authority, but this node trusts only the authorities CN=new authority",
+            "no trusted authority has issued the certificate");
     }
 
     [Fact]
@@ -87,13 +92,18 @@ public sealed class TlsClusterSpec : IDisposable
     public async Task A_node_of_another_authority_is_refused()
     {
         using var another = new CertificateAuthority("another authority");
-        await IsRefused(another.Issue("x", _hosts), "it was issued by CN=another authority", "no trusted authority has issued the certificate");
+        await IsRefused(
+            another.Issue("x", _hosts),
+            "it was issued by CN=another authority",
+            "no trusted authority has issued the certificate");
     }
 
     [Fact]
     [Trait("Category", "Slow")]
     public async Task A_node_with_another_name_is_refused() => await IsRefused(
-        _old.Issue("x", ["127.0.0.1"]), "it is for x, 127.0.0.1, but actor-udp.tls.peer-names here allows only shop.example", "the certificate has none of the required names");
+        _old.Issue("x", ["127.0.0.1"]),
+        "it is for x, 127.0.0.1, but actor-udp.tls.peer-names here allows only shop.example",
+        "the certificate has none of the required names");
 
     [Fact]
     [Trait("Category", "Slow")]
@@ -114,7 +124,8 @@ public sealed class TlsClusterSpec : IDisposable
             Write(name, certificate, trusted);
             var tls = UdpTransport.Get(node.System).Core.Services.Tls!;
             await Eventually.Holds(
-                () => tls.Certificate.Thumbprint == certificate.Thumbprint && tls.Rules.ChainPolicy().CustomTrustStore.Count == trusted.Length,
+                () => tls.Certificate.Thumbprint == certificate.Thumbprint
+                    && tls.Rules.ChainPolicy().CustomTrustStore.Count == trusted.Length,
                 () => $"{name} still uses {tls.Certificate}");
         }
     }
@@ -137,7 +148,9 @@ public sealed class TlsClusterSpec : IDisposable
         await using var a = await Start("a");
         if (certificate is not null)
             Write("x", certificate, _old);
-        await using var x = certificate is null ? await HostedNode.Start(akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp().AddHocon(Warnings.Settings, HoconAddMode.Prepend))
+        await using var x = certificate is null
+            ? await HostedNode.Start(akka =>
+                akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp().AddHocon(Warnings.Settings, HoconAddMode.Prepend))
             : certificate.NotAfter < DateTime.Now ? await StartLate("x")
             : await Start("x");
         await IsRefused(x, a, reason, reasonThere);
@@ -161,7 +174,8 @@ public sealed class TlsClusterSpec : IDisposable
     /// <summary>Starts a node that joins the cluster of another one, or begins a new cluster.</summary>
     private async Task<HostedNode> Start(string name, HostedNode? seed = null, int? port = null)
     {
-        var node = await HostedNode.Start(akka => Configure(akka, name).WithRemoting("127.0.0.1", port ?? Ports.Reserve()).WithClustering());
+        var node = await HostedNode.Start(
+            akka => Configure(akka, name).WithRemoting("127.0.0.1", port ?? Ports.Reserve()).WithClustering());
         Akka.Cluster.Cluster.Get(node.System).Join((seed ?? node).Address);
         return node;
     }
@@ -205,7 +219,9 @@ public sealed class TlsClusterSpec : IDisposable
     private void Write(string name, X509Certificate2 certificate, params ReadOnlySpan<CertificateAuthority> trusted)
     {
         Directory.CreateDirectory(_folder[name]);
-        File.WriteAllText(Path.Combine(_folder[name], "ca.crt"), string.Concat(trusted.ToArray().Select(authority => CertificateAuthority.ExportPem(authority.Certificate))));
+        File.WriteAllText(
+            Path.Combine(_folder[name], "ca.crt"),
+            string.Concat(trusted.ToArray().Select(authority => CertificateAuthority.ExportPem(authority.Certificate))));
         File.WriteAllText(Path.Combine(_folder[name], "tls.crt"), CertificateAuthority.ExportPem(certificate));
         File.WriteAllText(Path.Combine(_folder[name], "tls.key"), CertificateAuthority.ExportKeyPem(certificate));
     }

@@ -27,7 +27,8 @@ public sealed class TlsSpec : IDisposable
     {
         void Configure(AkkaConfigurationBuilder akka) => akka
             .WithRemoting("127.0.0.1", Ports.Reserve())
-            .WithActorUdp(options => options.Tls = new TlsOptions { Certificate = () => _certificate, TrustedAuthorities = [_authority.Certificate] });
+            .WithActorUdp(options =>
+                options.Tls = new TlsOptions { Certificate = () => _certificate, TrustedAuthorities = [_authority.Certificate] });
 
         await Check(Configure);
     }
@@ -40,7 +41,8 @@ public sealed class TlsSpec : IDisposable
             .WithRemoting("127.0.0.1", Ports.Reserve())
             .WithActorUdp()
             .AddHocon("akka.remote.dot-netty.tcp.enable-ssl = on", HoconAddMode.Prepend)
-            .AddSetup(new DotNettySslSetup(_certificate, false, true, CertificateValidation.PinnedCertificate(_certificate.Thumbprint)));
+            .AddSetup(new DotNettySslSetup(
+                _certificate, false, true, CertificateValidation.PinnedCertificate(_certificate.Thumbprint)));
 
         await Check(Configure);
     }
@@ -94,13 +96,15 @@ public sealed class TlsSpec : IDisposable
                 options.Settings = settings => settings with { TlsValidateCertificateHostname = true };
             })
             .AddHocon(Warnings.Settings, HoconAddMode.Prepend));
-        await using HostedNode node = await Start(0, _certificate), good = await Start(port, _certificate), bad = await Start(otherPort, misnamed);
+        await using HostedNode node = await Start(0, _certificate), good = await Start(port, _certificate),
+            bad = await Start(otherPort, misnamed);
         var warnings = new Warnings(node.System);
 
         await node.Reach(good);
         node.System.ActorSelection(new RootActorPath(bad.Address) / "user").Tell("hello");
 
-        await warnings.Contain("The TLS handshake over TCP with", "it is for node, shop.example, but this node has dialed 127.0.0.1");
+        await warnings.Contain(
+            "The TLS handshake over TCP with", "it is for node, shop.example, but this node has dialed 127.0.0.1");
     }
 
     [Fact]
@@ -119,7 +123,8 @@ public sealed class TlsSpec : IDisposable
                   ssl { suppress-validation = on, certificate.common-name = "{{name}}" }
                 }
                 """;
-            await Check(akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp().AddHocon(settings, HoconAddMode.Prepend));
+            await Check(
+                akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp().AddHocon(settings, HoconAddMode.Prepend));
         }
         finally
         {

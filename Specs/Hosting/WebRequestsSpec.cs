@@ -22,7 +22,9 @@ public sealed class WebRequestsSpec
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Services.AddAkka("shop", akka => akka.WithRemoting("127.0.0.1", Ports.Reserve()).WithActorUdp()
-            .AddHocon($"akka {{ loglevel = OFF, stdout-loglevel = OFF }}\nactor-udp.grace-period = 30 s\n{settings}", HoconAddMode.Append));
+            .AddHocon(
+                $"akka {{ loglevel = OFF, stdout-loglevel = OFF }}\nactor-udp.grace-period = 30 s\n{settings}",
+                HoconAddMode.Append));
         await using var app = builder.Build();
         var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var answer = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -56,7 +56,8 @@ public class LinearizabilitySpec
     public void Each_key_has_its_own_verdict()
     {
         Operation[] good = [Write(1, 0, 10), Read(1, 20, 30)];
-        Operation[] bad = [.. new[] { Write(3, 0, 10), Write(4, 20, 30), Read(3, 40, 50) }.Select(operation => operation with { Key = "b" })];
+        Operation[] bad =
+            [.. new[] { Write(3, 0, 10), Write(4, 20, 30), Read(3, 40, 50) }.Select(operation => operation with { Key = "b" })];
 
         var violation = Assert.Single(Linearizability.FindViolations([.. good, .. bad]));
         Assert.Equal("b", violation.Key);
@@ -66,7 +67,9 @@ public class LinearizabilitySpec
     public void Two_writes_of_the_same_value_are_refused() =>
         Assert.Throws<ArgumentException>(() => Linearizability.FindViolations([Write(1, 0, 10), Write(1, 20, 30)]));
 
-    /// <summary>Compares the search with the definition: it tries all orders of all subsets of writes without an answer.</summary>
+    /// <summary>
+    /// Compares the search with the definition: it tries all orders of all subsets of writes without an answer.
+    /// </summary>
     [Fact]
     public void Small_histories_get_the_verdict_of_the_definition()
     {
@@ -76,7 +79,9 @@ public class LinearizabilitySpec
             var history = SmallHistory(new Random(seed));
             var expected = HasOrder([.. history.Where(o => o.IsWrite || o.EndedAt is not null)], null);
 
-            Assert.True(expected == (Linearizability.FindViolations(history).Count == 0), $"seed {seed}: {string.Join(", ", history.AsEnumerable())}");
+            Assert.True(
+                expected == (Linearizability.FindViolations(history).Count == 0),
+                $"seed {seed}: {string.Join(", ", history.AsEnumerable())}");
             verdicts[expected ? 1 : 0]++;
         }
         Assert.All(verdicts, count => Assert.InRange(count, 1_000, 4_000));
@@ -144,7 +149,12 @@ public class LinearizabilitySpec
             var isWrite = random.Next(2) == 0;
             var isAnswered = random.Next(50) != 0;
             freeAt[client] = end;
-            moments.Add((at, isWrite, (isWrite ? Write(i, start, isAnswered ? end : null) : Read(null, start, isAnswered ? end : null)) with { Client = client }));
+            moments.Add(
+                (at, isWrite,
+                    (isWrite ? Write(i, start, isAnswered ? end : null) : Read(null, start, isAnswered ? end : null)) with
+                    {
+                        Client = client,
+                    }));
         }
         long? value = null;
         var history = new List<Operation>();

@@ -67,9 +67,11 @@ internal static class FileList
         return [.. files];
     }
 
-    public static StreamRefusedException Invalid() => new(StreamRefusal.ProtocolViolation, "the list of the snapshot's files is not valid");
+    public static StreamRefusedException Invalid() =>
+        new(StreamRefusal.ProtocolViolation, "the list of the snapshot's files is not valid");
 
-    public static StreamRefusedException BadName(string path, string fault) => new(StreamRefusal.BadName, $"{fault}: {SettingKind.Quote(path)}");
+    public static StreamRefusedException BadName(string path, string fault) =>
+        new(StreamRefusal.BadName, $"{fault}: {SettingKind.Quote(path)}");
 
     private static long LengthOf(SnapshotFile file)
     {

@@ -29,7 +29,9 @@ internal sealed class FileSequence : Stream
 
     /// <param name="head">The bytes before the files.</param>
     /// <param name="files">The files.</param>
-    /// <param name="keepsOpen">Whether all files are opened now, so that they may be deleted. Otherwise, one is open at a time.</param>
+    /// <param name="keepsOpen">
+    /// Whether all files are opened now, so that they may be deleted. Otherwise, one is open at a time.
+    /// </param>
     /// <exception cref="IOException">A file can't be read.</exception>
     /// <exception cref="UnauthorizedAccessException">A file can't be read.</exception>
     public FileSequence(ReadOnlyMemory<byte> head, IReadOnlyList<SourceFile> files, bool keepsOpen)
@@ -68,7 +70,8 @@ internal sealed class FileSequence : Stream
     public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
 
     // Each stream has its own thread for reading, so asynchronous reads have no advantage.
-    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) => new(Read(buffer.Span));
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        new(Read(buffer.Span));
 
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         Task.FromResult(Read(buffer.AsSpan(offset, count)));
@@ -102,7 +105,9 @@ internal sealed class FileSequence : Stream
     }
 
     private SafeFileHandle Open(int file) => _handles[file] ??=
-        File.OpenHandle(_files[file].Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, FileOptions.SequentialScan);
+        File.OpenHandle(
+            _files[file].Path, FileMode.Open, FileAccess.Read,
+            FileShare.ReadWrite | FileShare.Delete, FileOptions.SequentialScan);
 
     private void OpenAll()
     {

@@ -7,15 +7,16 @@ namespace ActorUdp.Consensus;
 /// <param name="folder">The folder for the files.</param>
 /// <param name="files">Their checked paths, and their lengths.</param>
 /// <param name="hiddenId">
-/// The ID in the hidden name that a file has until it is complete, as earlier releases need it to continue. Null if they can't continue
-/// the snapshot anyway: each file then has its name at once.
+/// The ID in the hidden name that a file has until it is complete, as earlier releases need it to continue. Null if they can't
+/// continue the snapshot anyway: each file then has its name at once.
 /// </param>
 /// <param name="flushes">Flushes single files. After <see cref="Dispose"/>, some may still run.</param>
 /// <param name="isPublic">Whether other accounts may read the files.</param>
 internal sealed class ReceivedFiles(
     Disk disk, string folder, SnapshotFile[] files, Guid? hiddenId, FileFlushes flushes, bool isPublic) : IDisposable
 {
-    // Null if each file is flushed. Each flush waits for the device, but that of the whole disk also waits for the files of others.
+    // Null if each file is flushed. Each flush waits for the device, but that of the whole disk also waits for the files of
+    // others.
     private readonly WholeDisk? _whole =
         files.Length > SnapshotFormat.FewFiles ? disk.TryOpenWhole(Path.GetDirectoryName(folder)!) : null;
 
@@ -88,9 +89,11 @@ internal sealed class ReceivedFiles(
         _whole?.Dispose();
     }
 
-    private string PathOf(SnapshotFile file) => Path.Join(folder, file.Name.TrimEnd('/').Replace('/', Path.DirectorySeparatorChar));
+    private string PathOf(SnapshotFile file) =>
+        Path.Join(folder, file.Name.TrimEnd('/').Replace('/', Path.DirectorySeparatorChar));
 
-    private string IncompletePathOf(SnapshotFile file) => hiddenId is { } id ? Path.Join(folder, FileName.Partial(file.Name, id)) : PathOf(file);
+    private string IncompletePathOf(SnapshotFile file) =>
+        hiddenId is { } id ? Path.Join(folder, FileName.Partial(file.Name, id)) : PathOf(file);
 
     /// <returns>False if nothing of the file can be used.</returns>
     private bool TryResume(SnapshotFile file, List<SourceFile> stored)

@@ -24,8 +24,8 @@ public sealed record Snapshot(ulong Shard, ulong From, ulong To, ulong Term, ulo
 public sealed record ReceivedSnapshot(Snapshot Snapshot, PeerAddress Peer, IReadOnlyList<string> Files)
 {
     /// <summary>
-    /// The full path of the folder that contains the snapshot and nothing else. The engine may move it. It is removed when the engine
-    /// has processed the snapshot.
+    /// The full path of the folder that contains the snapshot and nothing else. The engine may move it. It is removed when the
+    /// engine has processed the snapshot.
     /// </summary>
     public string Folder { get; init; } = "";
 

@@ -70,7 +70,8 @@ internal static class SnapshotFormat
     public static SnapshotMetadata? TryRead(ReadOnlySpan<byte> metadata)
     {
         var reader = new SpanReader(metadata);
-        var snapshot = new Snapshot(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt64());
+        var snapshot = new Snapshot(
+            reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt64());
         var files = new SnapshotFile[reader.ReadByte()];
         for (var i = 0; i < files.Length; i++)
         {
@@ -89,7 +90,9 @@ internal static class SnapshotFormat
         if (!isValid)
             return null;
         snapshot = snapshot with { Data = reader.Rest.ToArray() };
-        return hasList ? new(snapshot, Files: null, (int)listLength, (long)space) : new(snapshot, files, ListLength: 0, SpaceFor(files));
+        return hasList
+            ? new(snapshot, Files: null, (int)listLength, (long)space)
+            : new(snapshot, files, ListLength: 0, SpaceFor(files));
     }
 
     private static long SpaceFor(IEnumerable<SnapshotFile> files) => files.Sum(file => IdleParts.SpaceFor(file.Length ?? 0));

@@ -18,7 +18,9 @@ internal sealed class SnapshotSource
     /// <summary>Whether everybody may read all files, and all folders that the receiver gets.</summary>
     public bool IsPublic { get; private set; } = true;
 
-    /// <summary>The files get their plain names. If two have the same, all get their paths below the folder that contains them all.</summary>
+    /// <summary>
+    /// The files get their plain names. If two have the same, all get their paths below the folder that contains them all.
+    /// </summary>
     /// <exception cref="IOException">A file doesn't exist.</exception>
     public static SnapshotSource OfFiles(string[] paths, CancellationToken cancellationToken)
     {
@@ -28,7 +30,8 @@ internal sealed class SnapshotSource
         foreach (var path in paths.Take(FileList.MaximumFiles + 1))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            source.AddFile(path, arePlain ? Path.GetFileName(path) : path[rootLength..].Replace(Path.DirectorySeparatorChar, '/'));
+            source.AddFile(
+                path, arePlain ? Path.GetFileName(path) : path[rootLength..].Replace(Path.DirectorySeparatorChar, '/'));
         }
         if (!arePlain && source.IsPublic)
             source.IsPublic = SubfoldersOf(paths, rootLength).All(folder => Readers.IsPublic(new DirectoryInfo(folder)));

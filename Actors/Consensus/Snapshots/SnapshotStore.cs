@@ -41,10 +41,12 @@ internal sealed class SnapshotStore : StreamStore
     public override ValueTask<StreamTarget> OpenAsync(StreamOffer offer, CancellationToken cancellationToken) =>
         OpenAsync(offer, TransferWait.Unwatched, cancellationToken);
 
-    internal override async ValueTask<StreamTarget> OpenAsync(StreamOffer offer, TransferWait wait, CancellationToken cancellationToken)
+    internal override async ValueTask<StreamTarget> OpenAsync(
+        StreamOffer offer, TransferWait wait, CancellationToken cancellationToken)
     {
         var parts = Parts ?? throw new StreamRefusedException(
-            StreamRefusal.NotAccepted, $"this node receives no snapshots: {nameof(ConsensusOptions)}.{nameof(ConsensusOptions.SnapshotFolder)} is not set");
+            StreamRefusal.NotAccepted,
+            $"this node receives no snapshots: {nameof(ConsensusOptions)}.{nameof(ConsensusOptions.SnapshotFolder)} is not set");
         var metadata = Read(offer);
         var replica = new ReplicaId(metadata.Snapshot.Shard, metadata.Snapshot.To);
         var name = $"{replica.Shard}-{replica.Replica}";
@@ -55,13 +57,15 @@ internal sealed class SnapshotStore : StreamStore
             if (!IsAccepted(metadata.Snapshot))
             {
                 parts.Remove(path);
-                throw new StreamRefusedException(StreamRefusal.NotAccepted, $"replica {replica.Replica} of shard {replica.Shard} doesn't need the snapshot");
+                throw new StreamRefusedException(
+                    StreamRefusal.NotAccepted, $"replica {replica.Replica} of shard {replica.Shard} doesn't need the snapshot");
             }
             var earlier = Take(replica, turn);
             if (earlier == turn)
                 break;
             if (earlier.Snapshot.IsNewerThan(metadata.Snapshot))
-                throw new StreamRefusedException(StreamRefusal.Cancelled, $"the newer snapshot {earlier.Snapshot.Index} is being received");
+                throw new StreamRefusedException(
+                    StreamRefusal.Cancelled, $"the newer snapshot {earlier.Snapshot.Index} is being received");
 
             // The engine may still be processing the older snapshot. Two at the same time could end in the wrong order.
             Cancel(earlier.Offer);
@@ -73,7 +77,8 @@ internal sealed class SnapshotStore : StreamStore
             // Earlier attempts may have left parts of other snapshots for this replica.
             parts.RemoveAllOf(name, except: path);
             DiskSync.CreateFolder(_folder);
-            part = await Part.OpenAsync(parts, name, offer, Math.Max(offer.Length ?? 0, metadata.Space), wait, cancellationToken).ConfigureAwait(true);
+            part = await Part.OpenAsync(parts, name, offer, Math.Max(offer.Length ?? 0, metadata.Space), wait, cancellationToken)
+                .ConfigureAwait(true);
             var flushes = new FileFlushes(parts.Disk, Flush);
             var target = new SnapshotTarget(metadata, offer, part, flushes, _handler, Processed, () => End(replica, turn));
             target.Begin();

@@ -3,8 +3,8 @@ using ActorUdp.Streams;
 namespace ActorUdp.Consensus;
 
 /// <summary>
-/// A snapshot that is being received. Its files are in a hidden folder until the engine has processed them. If it has a list, that
-/// folder contains the file <c>list</c> and the folder <c>files</c>.
+/// A snapshot that is being received. Its files are in a hidden folder until the engine has processed them. If it has a list,
+/// that folder contains the file <c>list</c> and the folder <c>files</c>.
 /// </summary>
 /// <param name="metadata">The snapshot.</param>
 /// <param name="offer">Its stream.</param>
@@ -49,7 +49,8 @@ internal sealed class SnapshotTarget(
         part.Disk.CreateFolder(part.Path, part.IsPublic);
     }
 
-    public override Stream? OpenStored() => _stored.Count == 0 ? null : new FileSequence(head: default, _stored, keepsOpen: false);
+    public override Stream? OpenStored() =>
+        _stored.Count == 0 ? null : new FileSequence(head: default, _stored, keepsOpen: false);
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
@@ -75,7 +76,8 @@ internal sealed class SnapshotTarget(
             var received = new ReceivedSnapshot(metadata.Snapshot, offer.Peer, files.Paths) { Folder = files.Folder };
             await handler.OnSnapshotAsync(received, cancellationToken).ConfigureAwait(true);
         }
-        catch (Exception e) when (e is not StreamRefusedException && !(e is OperationCanceledException && cancellationToken.IsCancellationRequested))
+        catch (Exception e) when (e is not StreamRefusedException
+            && !(e is OperationCanceledException && cancellationToken.IsCancellationRequested))
         {
             throw new EngineFailedException(nameof(handler.OnSnapshotAsync), e);
         }

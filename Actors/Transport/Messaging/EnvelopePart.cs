@@ -69,7 +69,9 @@ internal sealed class EnvelopePart
 
     public int Hash => field != 0 ? field : field = HashOf(Bytes);
 
-    /// <summary>The beginning of the path, if others share it; otherwise null. It gets a number, so that only the name must be sent.</summary>
+    /// <summary>
+    /// The beginning of the path, if others share it; otherwise null. It gets a number, so that only the name must be sent.
+    /// </summary>
     public EnvelopePart? Container { get; }
 
     /// <summary>What follows the <see cref="Container"/>.</summary>

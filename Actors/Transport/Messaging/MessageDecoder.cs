@@ -91,7 +91,9 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
     /// <summary>The connection ends. The peer has an acknowledgement for the messages that wait, so they are delivered.</summary>
     public void EndPauses() => _isEnding = true;
 
-    /// <summary>A channel back to the dialer. It is limited like all peers that only received messages name. Thread-safe.</summary>
+    /// <summary>
+    /// A channel back to the dialer. It is limited like all peers that only received messages name. Thread-safe.
+    /// </summary>
     public PeerChannel OpenReply(ChannelKind kind, string recipient) =>
         new(link.Services, outbound, link.ReplyAddress, kind, recipient, replyTo: null, link.Introducer) { IsTraced = true };
 
@@ -99,7 +101,8 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
     public void Decode(in InboundMessage message)
     {
         var bytes = message.Payload.Span;
-        if (Envelope.TryReadNumber(bytes, out var known) && message.Lane >= 0 && _numbers[message.Lane]?.Find(known) is { } frequent)
+        if (Envelope.TryReadNumber(bytes, out var known) && message.Lane >= 0
+            && _numbers[message.Lane]?.Find(known) is { } frequent)
         {
             // Nearly all messages.
             Deliver(frequent, message.Kind, bytes[1..], length: 0, traceParent: null, envelope: bytes[0]);
@@ -108,7 +111,9 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
             && TryReadLength(ref bytes, out var length)
             && Envelope.TryRead(bytes, out var number, out var full, out var payload)
             && FindHeading(message, number, full) is { } heading
-            && (length == 0 || CompressedFormat.IsAllowed(link.Connection.Compression, length, payload.Length, link.Services.Protocol.MaximumMessageSize)))
+            && (length == 0
+                || CompressedFormat.IsAllowed(
+                    link.Connection.Compression, length, payload.Length, link.Services.Protocol.MaximumMessageSize)))
         {
             Deliver(heading, message.Kind, payload, (int)length, traceParent);
         }
@@ -198,15 +203,21 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
     /// <param name="payload">The payload.</param>
     /// <param name="length">The length of the payload before it was compressed; 0 if it isn't.</param>
     /// <param name="traceParent">The trace context, or null.</param>
-    /// <param name="envelope">The envelope, if messages that begin with the same byte may follow in the same batch; 0: none do.</param>
-    private void Deliver(InboundHeading heading, ChannelKind channel, ReadOnlySpan<byte> payload, int length, string? traceParent, byte envelope = 0)
+    /// <param name="envelope">
+    /// The envelope, if messages that begin with the same byte may follow in the same batch; 0: none do.
+    /// </param>
+    private void Deliver(
+        InboundHeading heading, ChannelKind channel, ReadOnlySpan<byte> payload,
+        int length, string? traceParent, byte envelope = 0)
     {
         if (heading.Recipient is not { } recipient)
         {
             Drop(MessageDropReason.UnknownRecipient, heading.Name, heading.Name);
             return;
         }
-        var needsApplication = recipient.Handler is null ? !recipient.IsOrdinary : traceParent is not null && TraceContext.HasListeners;
+        var needsApplication = recipient.Handler is null
+            ? !recipient.IsOrdinary
+            : traceParent is not null && TraceContext.HasListeners;
         var entrance = needsApplication ? recipient.Entrance : null;
         if (needsApplication && entrance is null && TryPostpone())
             return;
@@ -266,7 +277,8 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
 
     /// <summary>Calls a handler with a message, and with those that follow it if they have the same envelope.</summary>
     private void Handle(
-        Recipient recipient, ChannelKind channel, InboundHeading heading, ReadOnlySpan<byte> payload, string? traceParent, byte envelope)
+        Recipient recipient, ChannelKind channel, InboundHeading heading,
+        ReadOnlySpan<byte> payload, string? traceParent, byte envelope)
     {
         var progress = new BatchProgress();
         var following = envelope == 0 || recipient.MayPostpone ? default : link.Connection.Following;
@@ -276,12 +288,16 @@ internal sealed class MessageDecoder(InboundLink link, RecipientRegistry recipie
             Handled++;
             try
             {
-                CallInSpan(recipient.Handler!, new ReceivedBatch(heading, recipient, channel, payload, following, envelope, ref progress), traceParent);
+                CallInSpan(
+                    recipient.Handler!,
+                    new ReceivedBatch(heading, recipient, channel, payload, following, envelope, ref progress),
+                    traceParent);
                 _delivered += IsPostponed ? 0 : 1;
             }
             catch (Exception e)
             {
-                // A failure in the application's handler, or in its listener for traces, affects only the message that it took last.
+                // A failure in the application's handler, or in its listener for traces, affects only the message that it took
+                // last.
                 failure = e;
             }
 

@@ -32,7 +32,9 @@ internal ref struct MessageWriter
 
     public OutboundConnection Connection { get; }
 
-    /// <summary>The numbers that the message may use. Null: the lane is unreliable, or the connection isn't established.</summary>
+    /// <summary>
+    /// The numbers that the message may use. Null: the lane is unreliable, or the connection isn't established.
+    /// </summary>
     public LaneNumbers? Numbers { get; }
 
     /// <summary>The connection that the message needs; 0: any.</summary>

@@ -20,8 +20,8 @@ internal enum NumberNeed
 }
 
 /// <summary>
-/// The numbers that a sender assigns to headings or senders on one lane of one connection. A lasting part keeps its number. A path
-/// only has one while it is in use, so the tables at both ends don't grow with actors that have stopped. Thread-safe.
+/// The numbers that a sender assigns to headings or senders on one lane of one connection. A lasting part keeps its number. A
+/// path only has one while it is in use, so the tables at both ends don't grow with actors that have stopped. Thread-safe.
 /// </summary>
 /// <remarks>
 /// <para>

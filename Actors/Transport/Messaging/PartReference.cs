@@ -6,8 +6,8 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Messaging;
 
 /// <summary>
-/// A path or type in a record. Usually, the first record contains it in full and gives it a number, which later ones use. The path of an
-/// actor can also consist of its name and the number of an actor beside it.
+/// A path or type in a record. Usually, the first record contains it in full and gives it a number, which later ones use. The
+/// path of an actor can also consist of its name and the number of an actor beside it.
 /// </summary>
 internal readonly struct OutboundReference
 {
@@ -32,7 +32,9 @@ internal readonly struct OutboundReference
         _isAnnounced = _number is { IsAnnounced: true };
     }
 
-    /// <summary>Writes a part if that needs only a known number, and perhaps a short name. So it is with almost all messages.</summary>
+    /// <summary>
+    /// Writes a part if that needs only a known number, and perhaps a short name. So it is with almost all messages.
+    /// </summary>
     /// <param name="part">The part.</param>
     /// <param name="table">The numbers.</param>
     /// <param name="allowsSiblings">Whether the receiver understands names.</param>

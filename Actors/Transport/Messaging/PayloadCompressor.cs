@@ -65,7 +65,8 @@ internal sealed class PayloadCompressor
         if (_allowedFailures > 0)
             _allowedFailures--;
         else
-            _pause = _lastPause = Math.Clamp(2 * _lastPause, 2, payload.Length < SmallLength ? MaximumPauseOfSmall : MaximumPause);
+            _pause = _lastPause = Math.Clamp(
+                2 * _lastPause, 2, payload.Length < SmallLength ? MaximumPauseOfSmall : MaximumPause);
         return default;
     }
 }

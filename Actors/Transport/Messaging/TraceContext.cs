@@ -25,7 +25,8 @@ internal static class TraceContext
     public static bool HasListeners => _source.HasListeners();
 
     /// <summary>The activity to which messages of the calling thread belong; null: none, or nobody traces.</summary>
-    public static Activity? Current => HasListeners && Activity.Current is { IdFormat: ActivityIdFormat.W3C } current ? current : null;
+    public static Activity? Current =>
+        HasListeners && Activity.Current is { IdFormat: ActivityIdFormat.W3C } current ? current : null;
 
     public static void Write(Span<byte> target, Activity activity)
     {
@@ -67,7 +68,11 @@ internal static class TraceContext
         return _source.StartActivity(
             ActivityKind.Consumer,
             parent,
-            [new("messaging.system", "actorudp"), new("messaging.operation.type", "process"), new("messaging.destination.name", recipient)],
+            [
+                new("messaging.system", "actorudp"),
+                new("messaging.operation.type", "process"),
+                new("messaging.destination.name", recipient),
+            ],
             name: $"process {recipient}");
     }
 }

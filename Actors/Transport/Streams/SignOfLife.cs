@@ -3,9 +3,9 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Streams;
 
 /// <summary>
-/// Shows the receiver that the sender of a stream lives. Both ends follow one rule: <b>signs of life never come from the thread that
-/// does the work</b>, because the application's code may block it. The receiver answers from the transport's thread, and this class
-/// asks from a timer. Thread-safe.
+/// Shows the receiver that the sender of a stream lives. Both ends follow one rule: <b>signs of life never come from the thread
+/// that does the work</b>, because the application's code may block it. The receiver answers from the transport's thread, and
+/// this class asks from a timer. Thread-safe.
 /// </summary>
 internal sealed class SignOfLife(Guid stream, PeerChannel channel, MonotonicNanos began)
 {

@@ -20,7 +20,9 @@ internal abstract class StreamContent : IAsyncDisposable
     /// <summary>Whether a read was begun. Content that can't be read twice is then used up.</summary>
     public bool IsBegun { get; set; }
 
-    /// <summary>Completes when code of the application that outlasts <see cref="DisposeAsync"/> has ended, with its exception.</summary>
+    /// <summary>
+    /// Completes when code of the application that outlasts <see cref="DisposeAsync"/> has ended, with its exception.
+    /// </summary>
     public Task Stopped { get; protected set; } = Task.CompletedTask;
 
     /// <summary>Fills the target with the next bytes. Returns fewer only at the end of the content.</summary>
@@ -87,7 +89,9 @@ internal sealed class FileContent : StreamContent
     }
 
     public override string? FindChange() =>
-        RandomAccess.GetLength(_handle) != Length || File.GetLastWriteTimeUtc(_handle) != _changed ? $"{_path} changed while it was sent" : null;
+        RandomAccess.GetLength(_handle) != Length || File.GetLastWriteTimeUtc(_handle) != _changed
+            ? $"{_path} changed while it was sent"
+            : null;
 
     public override ValueTask DisposeAsync()
     {

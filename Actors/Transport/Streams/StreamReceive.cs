@@ -15,7 +15,8 @@ internal sealed class StreamReceive(NodeServices node, ulong host, StreamOffer o
 
     // Received bytes that aren't stored yet. IncomingStream limits them. Small chunks share a buffer, so that they need no more
     // memory.
-    private readonly Pipe _received = new(new PipeOptions(pauseWriterThreshold: 0, minimumSegmentSize: 64 * 1024, useSynchronizationContext: true));
+    private readonly Pipe _received =
+        new(new PipeOptions(pauseWriterThreshold: 0, minimumSegmentSize: 64 * 1024, useSynchronizationContext: true));
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stopped = new();
     private readonly MonotonicNanos _started = node.Clock.Now;
@@ -149,7 +150,8 @@ internal sealed class StreamReceive(NodeServices node, ulong host, StreamOffer o
             StreamFrame.Completed => new StreamReceived(offer.Peer, offer.Name, stream.Stored, node.Clock.Now - _started),
             StreamFrame.Refuse refuse => new StreamInterrupted(offer.Peer, offer.Name, refuse.Reason, refuse.Text),
             _ => new StreamInterrupted(
-                offer.Peer, offer.Name, null, $"nothing was received for a long time; {(isUseless ? 0 : stream.Stored)} bytes are kept"),
+                offer.Peer, offer.Name, null,
+                $"nothing was received for a long time; {(isUseless ? 0 : stream.Stored)} bytes are kept"),
         });
         return End?.Encode();
     }

@@ -120,7 +120,9 @@ public sealed class StreamReceiver : IAsyncDisposable
 
     // The same content can be sent under several names at once.
     private static Guid ContentId(ulong host, StreamFrame.Offer offer) =>
-        new(SHA256.HashData(Encoding.UTF8.GetBytes($"{HostCounts.LongNumberOf(host)}\n{offer.Content}\n{offer.Name}")).AsSpan(0, 16));
+        new(
+            SHA256.HashData(Encoding.UTF8.GetBytes($"{HostCounts.LongNumberOf(host)}\n{offer.Content}\n{offer.Name}"))
+                .AsSpan(0, 16));
 
     // The disk may block.
     private void Tidy(IdleParts parts)

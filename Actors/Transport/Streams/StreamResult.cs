@@ -11,4 +11,5 @@ namespace ActorUdp;
 /// <param name="Attempts">How often the stream was offered. More than once if messages or the connection were lost.</param>
 /// <param name="Time">The time from the call until the end.</param>
 public sealed record StreamResult(
-    StreamStatus Status, StreamRefusal? Refusal, string Text, long StoredBytes, long SentBytes, ReadOnlyMemory<byte> Sha256, int Attempts, TimeSpan Time);
+    StreamStatus Status, StreamRefusal? Refusal, string Text, long StoredBytes,
+    long SentBytes, ReadOnlyMemory<byte> Sha256, int Attempts, TimeSpan Time);

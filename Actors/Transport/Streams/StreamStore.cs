@@ -23,7 +23,8 @@ public abstract class StreamStore
     internal virtual StreamStore On(Disk disk, TimeProvider time) => this;
 
     /// <summary>For stores that let transfers take turns.</summary>
-    internal virtual ValueTask<StreamTarget> OpenAsync(StreamOffer offer, TransferWait wait, CancellationToken cancellationToken) =>
+    internal virtual ValueTask<StreamTarget> OpenAsync(
+        StreamOffer offer, TransferWait wait, CancellationToken cancellationToken) =>
         OpenAsync(offer, cancellationToken);
 }
 

@@ -114,7 +114,8 @@ internal sealed class StreamWindow(Guid id, StreamContent content, int chunkLeng
         if (!Ask(() => content.TryRewind(position)))
         {
             throw new StreamContentException(
-                "the receiver has lost bytes that it had stored, and this content can't be read twice; use a file or a seekable stream");
+                "the receiver has lost bytes that it had stored, and this content can't be read twice; "
+                    + "use a file or a seekable stream");
         }
         _kept.Clear();
         _read = position;

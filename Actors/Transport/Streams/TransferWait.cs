@@ -3,7 +3,9 @@ using ActorUdp.Endpoints;
 
 namespace ActorUdp.Streams;
 
-/// <summary>Shows that one transfer waits: in a metric at once, and in the log if it lasts. Used by one caller at a time.</summary>
+/// <summary>
+/// Shows that one transfer waits: in a metric at once, and in the log if it lasts. Used by one caller at a time.
+/// </summary>
 /// <param name="node">The node; null if nobody watches.</param>
 /// <param name="transfer">Names the transfer, at the beginning of a sentence.</param>
 internal sealed class TransferWait(NodeServices? node, string transfer)
@@ -65,6 +67,7 @@ internal sealed class TransferWait(NodeServices? node, string transfer)
         if (turn.IsCompleted)
             return;
         _isLogged = true;
-        services.Log.Warning("{Transfer} has waited for {Seconds} s, because {Reason}.", transfer, _long.TotalSeconds, TextOf(reason));
+        services.Log.Warning(
+            "{Transfer} has waited for {Seconds} s, because {Reason}.", transfer, _long.TotalSeconds, TextOf(reason));
     }
 }

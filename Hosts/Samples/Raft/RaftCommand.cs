@@ -23,13 +23,20 @@ internal static class RaftCommand
             "--seconds", $"How long writes are measured, in seconds. Default: {DefaultSeconds}.", "N", 1, 3600);
         var snapshot = Verb.Number(
             "--snapshot", $"The size of the snapshot in MiB. Default: {DefaultSnapshot}.", "MIB", 1, MaximumSnapshot);
-        var kills = Verb.Number("--kills", "How often the replica that rejoins is killed during its snapshot. Default: 0.", "N", 0, 100);
-        var versus = new Option<string?>("--vs") { Description = "Also uses the engine's own transport, and compares both.", HelpName = "grpc" };
+        var kills = Verb.Number(
+            "--kills", "How often the replica that rejoins is killed during its snapshot. Default: 0.", "N", 0, 100);
+        var versus = new Option<string?>("--vs")
+        {
+            Description = "Also uses the engine's own transport, and compares both.",
+            HelpName = "grpc",
+        };
         versus.AcceptOnlyFromAmong("grpc");
         var command = new Command(
             "raft",
-            "Runs a key-value store with 8 shards on 3 processes, kills the one that leads most, lets another one rejoin through a snapshot, and checks that clients "
-            + "saw a linearizable history. Exit code 1 if a confirmed write is lost, the history isn't linearizable, or the snapshot causes an election.")
+            "Runs a key-value store with 8 shards on 3 processes, kills the one that leads most, "
+            + "lets another one rejoin through a snapshot, and checks that clients "
+            + "saw a linearizable history. Exit code 1 if a confirmed write is lost, the history isn't linearizable, "
+            + "or the snapshot causes an election.")
         {
             seconds, snapshot, kills, versus,
         };
@@ -51,7 +58,8 @@ internal static class RaftCommand
     /// <summary>Creates the command of a replica's process. It is hidden, because <c>actorudp raft</c> starts it.</summary>
     public static Command CreateNode()
     {
-        var addresses = new Option<string[]>("--address") { Arity = ArgumentArity.OneOrMore, AllowMultipleArgumentsPerToken = true };
+        var addresses =
+            new Option<string[]>("--address") { Arity = ArgumentArity.OneOrMore, AllowMultipleArgumentsPerToken = true };
         var index = new Option<int>("--index");
         var folder = new Option<string>("--folder") { Required = true };
         var grpc = new Option<bool>("--grpc");
@@ -61,7 +69,8 @@ internal static class RaftCommand
         command.Runs(json: null, async (parsed, _) =>
         {
             await StoreNode.RunAsync(
-                parsed.GetValue(addresses)!, parsed.GetValue(index), parsed.GetValue(folder)!, parsed.GetValue(grpc), parsed.GetValue(stop));
+                parsed.GetValue(addresses)!, parsed.GetValue(index),
+                parsed.GetValue(folder)!, parsed.GetValue(grpc), parsed.GetValue(stop));
             return ExitCode.Success;
         });
         return command;

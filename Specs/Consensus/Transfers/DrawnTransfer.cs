@@ -47,14 +47,17 @@ internal sealed class DrawnTransfer : IProgress<long>
         Content = new byte[random.Next(5) == 0 ? random.Next(3) : random.Next(700_000)];
         random.NextBytes(Content);
         _folder = Directory.CreateDirectory(source[Name]).FullName;
-        var count = Kind is TransferKind.SnapshotOfFiles or TransferKind.SnapshotOfFolder ? random.GetItems([1, 2, 5, 20], 1)[0] : 1;
+        var count = Kind is TransferKind.SnapshotOfFiles or TransferKind.SnapshotOfFolder
+            ? random.GetItems([1, 2, 5, 20], 1)[0]
+            : 1;
         int[] cuts = [0, .. Enumerable.Range(1, count - 1).Select(_ => random.Next(Content.Length + 1)).Order(), Content.Length];
         var list = Kind == TransferKind.SnapshotOfFolder ? IdleParts.SpaceFor(1) : 0;
         Space = IsSnapshot ? list + cuts.Zip(cuts[1..]).Sum(cut => IdleParts.SpaceFor(cut.Second - cut.First)) : Content.Length;
         for (var file = 0; file < count; file++)
         {
             var folder = Kind == TransferKind.SnapshotOfFolder ? Path.Combine(_folder, $"{file / 3}") : _folder;
-            File.WriteAllBytes(Path.Combine(Directory.CreateDirectory(folder).FullName, $"{file:00}"), Content[cuts[file]..cuts[file + 1]]);
+            File.WriteAllBytes(
+                Path.Combine(Directory.CreateDirectory(folder).FullName, $"{file:00}"), Content[cuts[file]..cuts[file + 1]]);
         }
     }
 

@@ -4,8 +4,8 @@ using System.Globalization;
 namespace ActorUdp.Specs.Consensus.Transfers;
 
 /// <summary>
-/// Mixes requests, streams and snapshots with outages, restarts, failing and blocking callbacks, and a small disk. The seed draws the
-/// plan, but not the timing. <c>ACTORUDP_TRANSFER_SEEDS</c> sets the number of seeds.
+/// Mixes requests, streams and snapshots with outages, restarts, failing and blocking callbacks, and a small disk. The seed draws
+/// the plan, but not the timing. <c>ACTORUDP_TRANSFER_SEEDS</c> sets the number of seeds.
 /// </summary>
 public sealed class RandomTransfersSpec
 {
@@ -21,15 +21,20 @@ public sealed class RandomTransfersSpec
     [Trait("Category", "Slow")]
     public async Task Each_transfer_ends_with_a_true_result_and_nothing_useless_stays()
     {
-        var seeds = int.Parse(Environment.GetEnvironmentVariable("ACTORUDP_TRANSFER_SEEDS") ?? "12", CultureInfo.InvariantCulture);
+        var seeds = int.Parse(
+            Environment.GetEnvironmentVariable("ACTORUDP_TRANSFER_SEEDS") ?? "12", CultureInfo.InvariantCulture);
         var failures = new ConcurrentQueue<string>();
 
-        await Parallel.ForAsync((int)SpecSeed.Value, (int)SpecSeed.Value + seeds, new ParallelOptions { MaxDegreeOfParallelism = 6 }, async (seed, _) =>
-        {
-            await using var run = new Run(seed);
-            if (await Record.ExceptionAsync(run.CheckAsync) is { } failure)
-                failures.Enqueue($"seed {seed}: {failure.Message}\n{run}");
-        });
+        await Parallel.ForAsync(
+            (int)SpecSeed.Value,
+            (int)SpecSeed.Value + seeds,
+            new ParallelOptions { MaxDegreeOfParallelism = 6 },
+            async (seed, _) =>
+            {
+                await using var run = new Run(seed);
+                if (await Record.ExceptionAsync(run.CheckAsync) is { } failure)
+                    failures.Enqueue($"seed {seed}: {failure.Message}\n{run}");
+            });
 
         Assert.True(failures.IsEmpty, string.Join("\n\n", failures));
     }
@@ -57,11 +62,13 @@ public sealed class RandomTransfersSpec
         {
             _random = new Random(seed);
             _disk = _random.Next(2) == 0 ? 1L << 40 : _random.Next(400_000, 1_500_000);
-            _transfers = [.. Enumerable.Range(1, _random.Next(2, 9)).Select(number => new DrawnTransfer(number, _random, _source) { Gate = _gate })];
+            _transfers = [.. Enumerable.Range(1, _random.Next(2, 9)).Select(number =>
+                new DrawnTransfer(number, _random, _source) { Gate = _gate })];
             _faults = _random.GetItems(Enum.GetValues<Fault>(), _random.Next(4));
             _receiver = new TransferNode(_time, _disk) { Installing = Install };
             _receiver.Passing = (name, place) => _transfers.Single(transfer => transfer.Name == name).Pass(place);
-            _receiver.Udp.Register("work", (in ReceivedPayload request) => _answers.Enqueue(request.ReplyTo!.TrySend(request.Payload)));
+            _receiver.Udp.Register(
+                "work", (in ReceivedPayload request) => _answers.Enqueue(request.ReplyTo!.TrySend(request.Payload)));
             StartSender();
         }
 
@@ -86,7 +93,9 @@ public sealed class RandomTransfersSpec
                 await CheckAsync(transfer, result);
 
             // What has failed is sent again, and may continue a part.
-            var again = _transfers.Where((_, i) => results[i].Status is not ("Stored" or "Delivered") && !_transfers[i].IsProduced).ToArray();
+            var again = _transfers
+                .Where((_, i) => results[i].Status is not ("Stored" or "Delivered") && !_transfers[i].IsProduced)
+                .ToArray();
             Array.ForEach(again, transfer => transfer.Mischief = Mischief.None);
             results = await EndOf(Task.WhenAll(again.Select(transfer => transfer.SendAsync(Sender, _receiver))));
             foreach (var (transfer, result) in again.Zip(results))
@@ -96,7 +105,8 @@ public sealed class RandomTransfersSpec
         }
 
         public override string ToString() =>
-            $"disk: {_disk}; faults: {string.Join(", ", _faults)}\n{string.Join<DrawnTransfer>('\n', _transfers)}\nparts: {string.Join(' ', _receiver.Parts)}";
+            $"disk: {_disk}; faults: {string.Join(", ", _faults)}\n{string.Join<DrawnTransfer>('\n', _transfers)}\n"
+            + $"parts: {string.Join(' ', _receiver.Parts)}";
 
         public async ValueTask DisposeAsync()
         {
@@ -195,14 +205,16 @@ public sealed class RandomTransfersSpec
         {
             var isTrue = result switch
             {
-                ("Stored", _) => File.ReadAllBytes(Path.Combine(_receiver.Inbox, transfer.Name)).AsSpan().SequenceEqual(transfer.Content),
+                ("Stored", _) =>
+                    File.ReadAllBytes(Path.Combine(_receiver.Inbox, transfer.Name)).AsSpan().SequenceEqual(transfer.Content),
                 ("Delivered", _) => _installed[transfer.Number].AsSpan().SequenceEqual(transfer.Content),
                 ("Unreachable", _) => MayGiveUp,
                 ("Refused", "the receiver has no space left") => MayNotFit(transfer),
                 ("Refused", var text) when text.Contains("engine has failed", StringComparison.Ordinal) =>
                     transfer.Mischief == Mischief.EngineThrows && !text.Contains(transfer.Secret, StringComparison.Ordinal),
                 ("ContentFailed", var text) when text == transfer.Secret => transfer.Mischief == Mischief.ProducerThrows,
-                ("ContentFailed", var text) => transfer.IsProduced && _faults.Length > 0 && text.Contains("read twice", StringComparison.Ordinal),
+                ("ContentFailed", var text) =>
+                    transfer.IsProduced && _faults.Length > 0 && text.Contains("read twice", StringComparison.Ordinal),
                 _ => false,
             };
             Assert.True(isTrue, $"{transfer} ended with {result}");

@@ -104,8 +104,10 @@ internal sealed class TransferNode : IAsyncDisposable
             {
                 // A file has two names while it is renamed.
                 var files = new DirectoryInfo(folder).GetFiles("*", SearchOption.AllDirectories);
-                var used = files.DistinctBy(file => (file.DirectoryName, FileName.IsPartial(file.Name) ? FileName.NameOf(file.Name) : file.Name, file.Length));
-                return new DiskSpace(size, size - used.Sum(file => folder == Inbox ? file.Length : IdleParts.SpaceFor(file.Length)));
+                var used = files.DistinctBy(file =>
+                    (file.DirectoryName, FileName.IsPartial(file.Name) ? FileName.NameOf(file.Name) : file.Name, file.Length));
+                return new DiskSpace(
+                    size, size - used.Sum(file => folder == Inbox ? file.Length : IdleParts.SpaceFor(file.Length)));
             }
             catch (IOException)
             {

@@ -40,7 +40,8 @@ public sealed class TransfersSpec : IAsyncLifetime
     {
         var results = new ConcurrentQueue<SendResult>();
         var answers = 0;
-        _receiver.Udp.Register("work", (in ReceivedPayload request) => results.Enqueue(request.ReplyTo!.TrySend(request.Payload)));
+        _receiver.Udp.Register(
+            "work", (in ReceivedPayload request) => results.Enqueue(request.ReplyTo!.TrySend(request.Payload)));
         _sender.Udp.Register("answers", (in ReceivedPayload _) => Interlocked.Increment(ref answers));
         var requests = _sender.Udp.Open(_receiver.Address, ChannelKind.Ordinary, "work", "answers");
         requests.TrySend([1]);
@@ -93,7 +94,8 @@ public sealed class TransfersSpec : IAsyncLifetime
     {
         Exception thrown = isCancellation ? new OperationCanceledException(Secret) : new InvalidOperationException(Secret);
 
-        var result = await _sender.SendAsync(_receiver, 1, (transport, snapshot) => transport.SendSnapshotAsync(snapshot, Broken()));
+        var result = await _sender.SendAsync(
+            _receiver, 1, (transport, snapshot) => transport.SendSnapshotAsync(snapshot, Broken()));
 
         Assert.Equal(SnapshotStatus.ContentFailed, result.Status);
         await _sender.Logs(Secret);
@@ -159,7 +161,8 @@ public sealed class TransfersSpec : IAsyncLifetime
         var hasEmpty = false;
         _receiver.Installing = snapshot => hasEmpty = Directory.Exists(Path.Combine(snapshot.Folder, "one", "empty"));
 
-        var result = await _sender.SendAsync(_receiver, 1, (transport, snapshot) => transport.SendSnapshotAsync(snapshot, new DirectoryInfo(_source.Path)));
+        var result = await _sender.SendAsync(
+            _receiver, 1, (transport, snapshot) => transport.SendSnapshotAsync(snapshot, new DirectoryInfo(_source.Path)));
 
         Assert.Equal(new SnapshotResult(SnapshotStatus.Delivered), result);
         AssertReceived(files);
@@ -185,7 +188,11 @@ public sealed class TransfersSpec : IAsyncLifetime
     public async Task A_path_in_the_list_that_leaves_the_folder_is_refused(string path)
     {
         var list = FileList.Write([new SnapshotFile(path, 1)]);
-        var options = new StreamOptions { Recipient = "consensus.snapshots", Metadata = SnapshotFormat.WriteForList(new(1, 1, 2, 1, 1), [], list.Length) };
+        var options = new StreamOptions
+        {
+            Recipient = "consensus.snapshots",
+            Metadata = SnapshotFormat.WriteForList(new(1, 1, 2, 1, 1), [], list.Length),
+        };
 
         var result = await _sender.Udp.SendStreamAsync(_receiver.Address, "x", new MemoryStream([.. list, 1]), options);
 
@@ -223,7 +230,8 @@ public sealed class TransfersSpec : IAsyncLifetime
 
         Task<SnapshotResult>[] sent = [Send(1, files), Send(2, files), Send(3, files)];
 
-        await Eventually.Holds(() => metrics.Read("actorudp.stream.waiting", _receiver.Address, "disk") == 2, () => "two don't wait");
+        await Eventually.Holds(
+            () => metrics.Read("actorudp.stream.waiting", _receiver.Address, "disk") == 2, () => "two don't wait");
         await PassUntil(() => _receiver.Log.Any(line => $"{line}".Contains("need the free space", StringComparison.Ordinal)));
         _gate.Set();
         Assert.All(await Task.WhenAll(sent), result => Assert.Equal(SnapshotStatus.Delivered, result.Status));
@@ -240,12 +248,14 @@ public sealed class TransfersSpec : IAsyncLifetime
             Interlocked.Increment(ref installs);
             _gate.Wait();
         };
-        var tiny = _sender.SendAsync(_receiver, 1, (transport, snapshot) => transport.SendSnapshotAsync(snapshot, Blocks(1, Task.CompletedTask)));
+        var tiny = _sender.SendAsync(
+            _receiver, 1, (transport, snapshot) => transport.SendSnapshotAsync(snapshot, Blocks(1, Task.CompletedTask)));
         await Eventually.Holds(() => Volatile.Read(ref installs) == 1, () => "nothing is installed");
 
         var large = Send(2, Files(1, Disk / 4_096 * 4_096));
 
-        await Eventually.Holds(() => large.IsCompleted || metrics.Read("actorudp.stream.waiting", _receiver.Address, "disk") == 1, () => "no wait");
+        await Eventually.Holds(
+            () => large.IsCompleted || metrics.Read("actorudp.stream.waiting", _receiver.Address, "disk") == 1, () => "no wait");
         _gate.Set();
         Assert.All(await Task.WhenAll(tiny, large), result => Assert.Equal(SnapshotStatus.Delivered, result.Status));
     }
@@ -269,7 +279,8 @@ public sealed class TransfersSpec : IAsyncLifetime
         await HasStored(Disk / 2);
 
         var second = Send("second", Disk * 6 / 10);
-        await Eventually.Holds(() => _receiver.Udp.Counters.WaitingStreams.Of(StreamWaitReason.Disk) == 1, () => "it doesn't wait");
+        await Eventually.Holds(
+            () => _receiver.Udp.Counters.WaitingStreams.Of(StreamWaitReason.Disk) == 1, () => "it doesn't wait");
         rest.SetResult();
 
         Assert.Equal(StreamStatus.Stored, (await running).Status);
@@ -348,7 +359,8 @@ public sealed class TransfersSpec : IAsyncLifetime
         () => string.Join('\n', _receiver.Log));
 
     private Task HasStored(long bytes) => Eventually.Holds(
-        () => _receiver.Parts.Any(part => IdleParts.SizeOf(Path.Combine(_receiver.Inbox, part)) >= bytes), () => "too little is stored");
+        () => _receiver.Parts.Any(part => IdleParts.SizeOf(Path.Combine(_receiver.Inbox, part)) >= bytes),
+        () => "too little is stored");
 
     private string Leave(string name, int length, int days)
     {
@@ -364,10 +376,12 @@ public sealed class TransfersSpec : IAsyncLifetime
         return new FileInfo(_source.NoiseFile(path, length));
     }
 
-    private FileInfo[] Files(int count, int length) => [.. Enumerable.Range(1, count).Select(n => NewFile($"{n:000000}.sst", length))];
+    private FileInfo[] Files(int count, int length) =>
+        [.. Enumerable.Range(1, count).Select(n => NewFile($"{n:000000}.sst", length))];
 
     private Task<SnapshotResult> Send(ulong shard, FileInfo[] files) =>
-        _sender.SendAsync(_receiver, shard, (transport, snapshot) => transport.SendSnapshotAsync(snapshot, files)).WaitAsync(_limit);
+        _sender.SendAsync(_receiver, shard, (transport, snapshot) => transport.SendSnapshotAsync(snapshot, files))
+            .WaitAsync(_limit);
 
     private Task<StreamResult> Send(string name, int length) =>
         _sender.Udp.SendStreamAsync(_receiver.Address, name, new GeneratedContent(length)).WaitAsync(_limit);
@@ -375,7 +389,10 @@ public sealed class TransfersSpec : IAsyncLifetime
     private void AssertReceived(FileInfo[] files)
     {
         var received = Assert.Single(_receiver.Engine.Snapshots).Files;
-        Assert.Equal(files.Select(file => Path.GetRelativePath(_source.Path, file.FullName).Replace('\\', '/')), received.Select(file => file.Name));
-        Assert.True(files.Zip(received).All(pair => File.ReadAllBytes(pair.First.FullName).AsSpan().SequenceEqual(pair.Second.Content)));
+        Assert.Equal(
+            files.Select(file => Path.GetRelativePath(_source.Path, file.FullName).Replace('\\', '/')),
+            received.Select(file => file.Name));
+        Assert.True(
+            files.Zip(received).All(pair => File.ReadAllBytes(pair.First.FullName).AsSpan().SequenceEqual(pair.Second.Content)));
     }
 }

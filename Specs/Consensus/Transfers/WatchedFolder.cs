@@ -10,7 +10,8 @@ internal sealed class WatchedFolder(StreamFolder folder, Action<string, Mischief
     public override ValueTask<StreamTarget> OpenAsync(StreamOffer offer, CancellationToken cancellationToken) =>
         OpenAsync(offer, TransferWait.Unwatched, cancellationToken);
 
-    internal override async ValueTask<StreamTarget> OpenAsync(StreamOffer offer, TransferWait wait, CancellationToken cancellationToken) =>
+    internal override async ValueTask<StreamTarget> OpenAsync(
+        StreamOffer offer, TransferWait wait, CancellationToken cancellationToken) =>
         new Target(await folder.OpenAsync(offer, wait, cancellationToken), place => pass(offer.Name, place));
 
     private sealed class Target(StreamTarget inner, Action<Mischief> pass) : StreamTarget

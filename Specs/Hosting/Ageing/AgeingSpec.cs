@@ -19,7 +19,8 @@ public sealed class AgeingSpec(ITestOutputHelper output)
     [Trait("Runs", "Audit")]
     public async Task The_heap_and_the_series_of_a_node_stop_growing()
     {
-        var runs = await Task.WhenAll(Age("ActorUdp", "ActorUdp.Remote.UdpRemoteActorRefProvider, ActorUdp.Remote"), Age("DotNetty", "remote"));
+        var runs = await Task.WhenAll(
+            Age("ActorUdp", "ActorUdp.Remote.UdpRemoteActorRefProvider, ActorUdp.Remote"), Age("DotNetty", "remote"));
 
         var middle = runs[0][(Rounds / 2) - 1];
         var end = runs[0][^1];

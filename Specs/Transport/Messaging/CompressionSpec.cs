@@ -6,14 +6,17 @@ using Envelope = ActorUdp.Messaging.Envelope;
 
 namespace ActorUdp.Specs.Transport.Messaging;
 
-/// <summary>Payloads are compressed only if both nodes allow it, and nobody can make a node decompress more than it allows.</summary>
+/// <summary>
+/// Payloads are compressed only if both nodes allow it, and nobody can make a node decompress more than it allows.
+/// </summary>
 public sealed class CompressionSpec
 {
     // Path MTU probes would count as sent bytes.
     private const string Lz4 = "compression = lz4, maximum-datagram-size = 1200 B, ";
     private const string Off = "compression = off, maximum-datagram-size = 1200 B, ";
 
-    private static readonly byte[] _text = Encoding.UTF8.GetBytes(string.Concat(Enumerable.Range(0, 20_000).Select(i => $"{{\"number\":{i}}},")));
+    private static readonly byte[] _text =
+        Encoding.UTF8.GetBytes(string.Concat(Enumerable.Range(0, 20_000).Select(i => $"{{\"number\":{i}}},")));
 
     public static TheoryData<string, int, byte[]> InvalidPayloads
     {
@@ -169,7 +172,8 @@ public sealed class CompressionSpec
         var compressed = 0;
         for (var i = 0; i < 1_000 * interval; i++)
         {
-            using var payload = compressor.Compress(Compression.Lz4, i % interval == interval - 1 ? _text.AsSpan(0, noise.Length) : noise);
+            using var payload = compressor.Compress(
+                Compression.Lz4, i % interval == interval - 1 ? _text.AsSpan(0, noise.Length) : noise);
             compressed += payload.IsEmpty ? 0 : 1;
         }
         Assert.InRange(compressed, 700, 1_000);

@@ -37,7 +37,8 @@ public sealed class EnvelopeGoldenSpec
     }
 
     [Fact]
-    public void Every_golden_file_has_a_writer() => Assert.Equal(_writers.Keys.Order(), GoldenFile.NamesOf<EnvelopeGoldenSpec>().Order());
+    public void Every_golden_file_has_a_writer() =>
+        Assert.Equal(_writers.Keys.Order(), GoldenFile.NamesOf<EnvelopeGoldenSpec>().Order());
 
     private static byte[] Message(int number, byte[] heading)
     {

@@ -7,7 +7,8 @@ namespace ActorUdp.Specs.Transport.Messaging;
 
 public sealed class EnvelopeSpec
 {
-    private static readonly Gen<byte[]> _bytes = Gen.Choose(0, 300).SelectMany(n => Gen.Choose(0, 255).Select(i => (byte)i).ArrayOf(n));
+    private static readonly Gen<byte[]> _bytes =
+        Gen.Choose(0, 300).SelectMany(n => Gen.Choose(0, 255).Select(i => (byte)i).ArrayOf(n));
 
     private static readonly Gen<string> _name = Gen.Elements("a", "ä€😀", new string('x', 255));
 

@@ -11,7 +11,8 @@ public sealed class HandlerContextSpec
         // Without RunContinuationsAsynchronously, as most programs create it.
         var received = new TaskCompletionSource<int>();
         node.Udp.Register("inbox", (in ReceivedPayload _) => received.TrySetResult(Environment.CurrentManagedThreadId));
-        Task<(int Handler, int Program)> program = Task.Run(async () => (await received.Task, Environment.CurrentManagedThreadId));
+        Task<(int Handler, int Program)> program = Task.Run(
+            async () => (await received.Task, Environment.CurrentManagedThreadId));
 
         Assert.Equal(SendResult.Accepted, other.Udp.Open(node.Address, ChannelKind.Ordinary, "inbox").TrySend([1]));
 

@@ -32,7 +32,9 @@ public sealed class MessageAllocationSpec : IAsyncLifetime
         for (var run = 0; run < 12; run++)
         {
             var allocated = AllocatedBy(() =>
-                refused += (isBatched ? channel.TrySendBatch(batch).Result : channel.TrySend(payload)) == SendResult.Accepted ? 0 : 1);
+                refused += (isBatched ? channel.TrySendBatch(batch).Result : channel.TrySend(payload)) == SendResult.Accepted
+                    ? 0
+                    : 1);
             least = run == 0 ? least : Math.Min(least, allocated);
             Assert.True(await _a.Udp.FlushAsync(_b.Address, TimeSpan.FromSeconds(30)));
         }
@@ -59,7 +61,8 @@ public sealed class MessageAllocationSpec : IAsyncLifetime
     public void Receiving_for_a_handler_allocates_nothing(ChannelKind kind)
     {
         long seen = 0;
-        _b.Udp.Register("handler", (in ReceivedPayload message) => seen += message.Payload.Length + (message.ReplyTo is null ? 0 : 1));
+        _b.Udp.Register(
+            "handler", (in ReceivedPayload message) => seen += message.Payload.Length + (message.ReplyTo is null ? 0 : 1));
 
         Assert.Equal(0, LeastAllocatedByReceiving("handler", kind));
         Assert.Equal(Messages * 4 * 101, seen);
@@ -112,7 +115,8 @@ public sealed class MessageAllocationSpec : IAsyncLifetime
     {
         // The decoder of no receiver, but with the connection from a to b.
         var core = _b.Udp.Core;
-        var decoder = new ActorUdp.Messaging.MessageDecoder(core.Inbound.Single(), core.Recipients, core.Outbound, core.Threads.HandlerLock);
+        var decoder = new ActorUdp.Messaging.MessageDecoder(
+            core.Inbound.Single(), core.Recipients, core.Outbound, core.Threads.HandlerLock);
         var isReliable = kind != ChannelKind.Unreliable;
         var channel = isReliable ? LaneIds.FirstOrdinary : ChannelKinds.UnreliableLane;
         var message = Message(isReliable ? 1 : 0, Envelope.Heading(recipient, "replies"));

@@ -113,7 +113,8 @@ public abstract class MessagingSpec(bool isUnix) : IAsyncLifetime
     [Fact]
     public async Task A_message_above_the_limit_is_refused()
     {
-        await using var small = Node.Start("small", isUnix, "maximum-message-size = 64 KiB, control-maximum-message-size = 1 KiB");
+        await using var small = Node.Start(
+            "small", isUnix, "maximum-message-size = 64 KiB, control-maximum-message-size = 1 KiB");
 
         Assert.Equal(SendResult.TooLarge, small.Udp.Open(_b.Address, ChannelKind.Control, "inbox").TrySend(new byte[2_000]));
         Assert.Equal(SendResult.TooLarge, small.Open(_b, "inbox").TrySend(new byte[100_000]));
@@ -165,7 +166,8 @@ public abstract class MessagingSpec(bool isUnix) : IAsyncLifetime
             _a.Open(_b, recipient).TrySend("lost");
             await drops.Next();
         }
-        Assert.Contains("is dropped: UnknownRecipient \"line\\u000afeed\"", (await warnings.Next()).ToString(), StringComparison.Ordinal);
+        Assert.Contains(
+            "is dropped: UnknownRecipient \"line\\u000afeed\"", (await warnings.Next()).ToString(), StringComparison.Ordinal);
         Assert.Contains("is dropped: UnknownRecipient \"nobody\"", (await warnings.Next()).ToString(), StringComparison.Ordinal);
         warnings.AssertNoMore();
     }

@@ -75,7 +75,9 @@ public sealed class PayloadHandlerSpec : IAsyncLifetime
 
         Assert.Equal("01", (await Next()).Hex);
         var dropped = await drops.Next();
-        Assert.Equal((_a.Address, MessageDropReason.HandlerFailed, "picky: InvalidOperationException: not that one"), (dropped.Peer, dropped.Reason, dropped.Detail));
+        Assert.Equal(
+            (_a.Address, MessageDropReason.HandlerFailed, "picky: InvalidOperationException: not that one"),
+            (dropped.Peer, dropped.Reason, dropped.Detail));
         Assert.Equal(1, _b.Udp.Counters.Of(MessageDropReason.HandlerFailed));
         Assert.True(await _a.Udp.FlushAsync(_b.Address, TimeSpan.FromSeconds(20)));
         Assert.Equal(1, _b.Udp.Counters.MessagesDelivered);

@@ -94,7 +94,8 @@ public sealed class RetiredNumbersSpec
         for (var lane = 0; lane < 40; lane++)
         {
             Use(NewTable(), paths, times: 400);
-            Assert.InRange(_tables.Sum(table => table.ToParts().Count), 1, NumberBudget.MaximumPaths + (2 * NumberTable.FirstPaths));
+            Assert.InRange(
+                _tables.Sum(table => table.ToParts().Count), 1, NumberBudget.MaximumPaths + (2 * NumberTable.FirstPaths));
         }
 
         Assert.InRange(_tables[^1].ToParts().Count, 450, 500);
@@ -135,7 +136,8 @@ public sealed class RetiredNumbersSpec
     /// <summary>Writes a path as a message does. Returns whether that needs only its number.</summary>
     private static bool Send(NumberTable table, EnvelopePart path)
     {
-        var length = OutboundReference.TryWriteKnown(path, table, allowsSiblings: true, new byte[OutboundReference.MaximumKnownLength]);
+        var length = OutboundReference.TryWriteKnown(
+            path, table, allowsSiblings: true, new byte[OutboundReference.MaximumKnownLength]);
         if (length == 0)
             new OutboundReference(path, table, allowsSiblings: true).OnSent();
         return length is 1 or 2;

@@ -23,7 +23,8 @@ public sealed class ReusedQueueSpec : IAsyncLifetime
     public async Task Every_message_after_a_batch_arrives()
     {
         var received = new List<int>();
-        _b.Udp.Register("numbers", (in message) => received.Add(message.Payload.Length == 1_000 ? BinaryPrimitives.ReadInt32LittleEndian(message.Payload) : -1));
+        _b.Udp.Register("numbers", (in message) =>
+            received.Add(message.Payload.Length == 1_000 ? BinaryPrimitives.ReadInt32LittleEndian(message.Payload) : -1));
         var channel = _a.Open(_b, "numbers");
         var sent = 0;
         foreach (var count in (int[])[1, 1, 1, 3])

@@ -41,9 +41,12 @@ public sealed class TraceSpec : IDisposable
 
         // The reply may arrive before the handler's activity has ended.
         Assert.True(SpinWait.SpinUntil(() => _recorded.Any(recorded => recorded.Id == reply.TraceParent), 60_000));
-        var processed = Assert.Single(_recorded, recorded => recorded.TraceId == context.TraceId && recorded.Kind == ActivityKind.Consumer);
+        var processed = Assert.Single(
+            _recorded, recorded => recorded.TraceId == context.TraceId && recorded.Kind == ActivityKind.Consumer);
         Assert.Equal(payload, reply.Payload);
-        Assert.Equal(("process orders", context.SpanId, true), (processed.OperationName, processed.ParentSpanId, processed.HasRemoteParent));
+        Assert.Equal(
+            ("process orders", context.SpanId, true),
+            (processed.OperationName, processed.ParentSpanId, processed.HasRemoteParent));
         Assert.Equal(processed.Id, reply.TraceParent);
         Assert.Equal(context.TraceId, _application.StartActivity("reply", ActivityKind.Consumer, reply.TraceParent)!.TraceId);
     }
@@ -84,7 +87,8 @@ public sealed class TraceSpec : IDisposable
                     listener.EnableMeasurementEvents(instrument);
             },
         };
-        metrics.SetMeasurementEventCallback<double>((_, _, _, _) => throw new InvalidOperationException("the listener has failed"));
+        metrics.SetMeasurementEventCallback<double>(
+            (_, _, _, _) => throw new InvalidOperationException("the listener has failed"));
         metrics.Start();
         await using Node a = Node.Start("a"), b = Node.Start("b");
         var drops = b.Events<MessageDropped>();
@@ -167,7 +171,9 @@ public sealed class TraceSpec : IDisposable
     private static void Send(HostilePeer peer, byte[] context, string? recipient)
     {
         var envelope = new byte[ActorUdp.Messaging.Envelope.MaximumLength];
-        var length = recipient is null ? 0 : ActorUdp.Messaging.Envelope.Write(envelope, 0, ActorUdp.Messaging.Envelope.Heading(recipient, null));
+        var length = recipient is null
+            ? 0
+            : ActorUdp.Messaging.Envelope.Write(envelope, 0, ActorUdp.Messaging.Envelope.Heading(recipient, null));
         var message = new OutboundMessage { Lane = LaneIds.FirstOrdinary, Head = [.. context, .. envelope[..length]] };
         Assert.Equal(SendResult.Accepted, peer.Connection.Send(message, out _));
     }

@@ -7,7 +7,8 @@ public sealed class WaitingSendSpec : IAsyncLifetime
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
 
-    private readonly Node _node = Node.Start("node", "send-queue.ordinary = 64 KiB, handshake-timeout = 1 s, shutdown-flush-timeout = 500 ms, path = udp");
+    private readonly Node _node =
+        Node.Start("node", "send-queue.ordinary = 64 KiB, handshake-timeout = 1 s, shutdown-flush-timeout = 500 ms, path = udp");
 
     public Task InitializeAsync() => Task.CompletedTask;
 

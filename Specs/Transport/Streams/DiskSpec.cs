@@ -80,7 +80,8 @@ public sealed class DiskSpec : IDisposable
     [InlineData("8:1", "8:2", 0, 0)]
     [InlineData("8:1", null, 15, -45)]
     [InlineData(null, null, 15, -45)]
-    public void Only_transfers_to_the_same_disk_make_a_part_give_way(string? first, string? second, long missing, long surelyMissing)
+    public void Only_transfers_to_the_same_disk_make_a_part_give_way(
+        string? first, string? second, long missing, long surelyMissing)
     {
         var (one, other) = (_folder["first"], _folder["second"]);
         var room = new DiskRoom(_ => new(Size: 100, Free: 70), folder => folder == one ? first : second);

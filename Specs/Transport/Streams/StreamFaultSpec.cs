@@ -202,7 +202,8 @@ public sealed class StreamFaultSpec : IAsyncLifetime
             }
         });
 
-        var result = await Send("name", 4 * MiB, new StreamOptions { Progress = progress, RateLimit = new StreamRateLimit(8 * MiB) });
+        var result = await Send(
+            "name", 4 * MiB, new StreamOptions { Progress = progress, RateLimit = new StreamRateLimit(8 * MiB) });
 
         Assert.Equal((StreamStatus.Stored, ""), (result.Status, result.Text));
         Assert.Equal(["name"], _folder.Names);
@@ -215,7 +216,8 @@ public sealed class StreamFaultSpec : IAsyncLifetime
         var interrupted = _receiver.Events<StreamInterrupted>();
         var progress = new Callback(_ => throw new InvalidOperationException("broken"));
 
-        await Assert.ThrowsAsync<InvalidOperationException>(() => Send("name", 100 * MiB, new StreamOptions { Progress = progress }));
+        await Assert.ThrowsAsync<InvalidOperationException>(
+            () => Send("name", 100 * MiB, new StreamOptions { Progress = progress }));
 
         Assert.Equal(StreamRefusal.Cancelled, (await interrupted.Next()).Reason);
         Assert.Empty(_folder.Names);
@@ -241,7 +243,8 @@ public sealed class StreamFaultSpec : IAsyncLifetime
     [InlineData(-1)]
     [InlineData(long.MaxValue)]
     public async Task A_timeout_that_cant_be_kept_is_rejected(long ticks) =>
-        await Assert.ThrowsAsync<ArgumentException>(() => Send("name", 1, new StreamOptions { GiveUpTimeout = new TimeSpan(ticks) }));
+        await Assert.ThrowsAsync<ArgumentException>(
+            () => Send("name", 1, new StreamOptions { GiveUpTimeout = new TimeSpan(ticks) }));
 
     [Fact]
     public async Task Old_incomplete_files_are_removed_while_the_node_runs()
@@ -282,7 +285,8 @@ public sealed class StreamFaultSpec : IAsyncLifetime
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 2 * Chunks);
     }
 
-    private Task<StreamResult> Send(string name, int length, StreamOptions? options = null, CancellationToken cancellationToken = default) =>
+    private Task<StreamResult> Send(
+        string name, int length, StreamOptions? options = null, CancellationToken cancellationToken = default) =>
         _sender.Udp.SendStreamAsync(_receiver.Address, name, new GeneratedContent(length), options, cancellationToken);
 
     /// <summary>Forgets what it gets.</summary>

@@ -57,7 +57,9 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
         var result = await _sender.Udp.SendStreamAsync(_receiver.Address, "blocks", Blocks());
 
         Assert.Equal(StreamStatus.Stored, result.Status);
-        Assert.Equal(Enumerable.Range(0, 1_000).SelectMany(i => Enumerable.Repeat((byte)i, i)).ToArray(), File.ReadAllBytes(_folder["blocks"]));
+        Assert.Equal(
+            Enumerable.Range(0, 1_000).SelectMany(i => Enumerable.Repeat((byte)i, i)).ToArray(),
+            File.ReadAllBytes(_folder["blocks"]));
 
         static async IAsyncEnumerable<ReadOnlyMemory<byte>> Blocks()
         {
@@ -169,12 +171,14 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
     {
         using var cancel = new CancellationTokenSource();
         var interrupted = _receiver.Events<StreamInterrupted>();
-        var sending = _sender.Udp.SendStreamAsync(_receiver.Address, "name", Stuck(), Reporting(_ => cancel.Cancel()), cancel.Token);
+        var sending = _sender.Udp.SendStreamAsync(
+            _receiver.Address, "name", Stuck(), Reporting(_ => cancel.Cancel()), cancel.Token);
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => sending.WaitAsync(TimeSpan.FromSeconds(20)));
         Assert.Equal(StreamRefusal.Cancelled, (await interrupted.Next()).Reason);
 
-        static async IAsyncEnumerable<ReadOnlyMemory<byte>> Stuck([EnumeratorCancellation] CancellationToken cancellationToken = default)
+        static async IAsyncEnumerable<ReadOnlyMemory<byte>> Stuck(
+            [EnumeratorCancellation] CancellationToken cancellationToken = default)
         {
             yield return new byte[MiB];
             await Task.Delay(Timeout.Infinite, cancellationToken);
@@ -226,7 +230,8 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
             _receiver.Address,
             "name",
             new GeneratedContent(Length),
-            Reporting(stored => _ = stored > Length / 2 && middle.TrySetResult()) with { RateLimit = new StreamRateLimit(100 * MiB) });
+            Reporting(
+                stored => _ = stored > Length / 2 && middle.TrySetResult()) with { RateLimit = new StreamRateLimit(100 * MiB) });
 
         await middle.Task;
         await _receiver.DisposeAsync();
@@ -251,7 +256,8 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
             _receiver.Address,
             "name",
             new FileInfo(file),
-            Reporting(stored => _ = stored > Length / 2 && middle.TrySetResult()) with { RateLimit = new StreamRateLimit(10 * MiB) });
+            Reporting(
+                stored => _ = stored > Length / 2 && middle.TrySetResult()) with { RateLimit = new StreamRateLimit(10 * MiB) });
         await middle.Task;
         await _sender.DisposeAsync();
         _sender = Node.Start("sender", isUnix, Settings);
@@ -296,7 +302,8 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
         var limit = new StreamRateLimit(20_000_000);
 
         var results = await Task.WhenAll(Enumerable.Range(0, 2).Select(i =>
-            _sender.Udp.SendStreamAsync(_receiver.Address, $"{i}", new GeneratedContent(10_000_000), new StreamOptions { RateLimit = limit })));
+            _sender.Udp.SendStreamAsync(
+                _receiver.Address, $"{i}", new GeneratedContent(10_000_000), new StreamOptions { RateLimit = limit })));
 
         // Together, they need at least a second.
         Assert.True(results.Max(result => result.Time) > TimeSpan.FromSeconds(0.95));
@@ -313,7 +320,8 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
 
     private static StreamOptions Reporting(Action<long> onStored) => new() { Progress = new Callback(onStored) };
 
-    private Task<StreamResult> Send(string name, string file) => _sender.Udp.SendStreamAsync(_receiver.Address, name, new FileInfo(file));
+    private Task<StreamResult> Send(string name, string file) =>
+        _sender.Udp.SendStreamAsync(_receiver.Address, name, new FileInfo(file));
 
     private void AssertStored(string name, long length)
     {

@@ -2,14 +2,16 @@ namespace ActorUdp.Streams;
 
 /// <summary>Whether a transfer has got the space that it asked for.</summary>
 /// <param name="Missing">How many bytes it lacks; 0 if it has the space.</param>
-/// <param name="SurelyMissing">The same, without what others take that may be on another disk. Only that is worth a removal.</param>
+/// <param name="SurelyMissing">
+/// The same, without what others take that may be on another disk. Only that is worth a removal.
+/// </param>
 /// <param name="MayFitLater">Whether the space may become free when others end.</param>
 /// <param name="Spare">How many bytes the others could free or leave unused at most.</param>
 internal readonly record struct RoomAnswer(long Missing, long SurelyMissing, bool MayFitLater, long Spare);
 
 /// <summary>
-/// Knows which parts are in use in this process, and how much space is promised to each. No byte is promised twice, so transfers that
-/// don't fit together take turns. It changes no files. Thread-safe.
+/// Knows which parts are in use in this process, and how much space is promised to each. No byte is promised twice, so transfers
+/// that don't fit together take turns. It changes no files. Thread-safe.
 /// </summary>
 /// <param name="measure">Returns the space of a folder's disk, or null if it isn't known. May block.</param>
 /// <param name="identify">Returns what identifies a folder's disk, or null if it isn't known. May block.</param>
@@ -24,7 +26,9 @@ internal sealed class DiskRoom(Func<string, DiskSpace?> measure, Func<string, st
 
     public static DiskRoom OfProcess { get; } = new(DiskSpace.Of, DiskSpace.DeviceOf);
 
-    /// <summary>Completes when the next part is taken or released. What was found out about the space before is outdated then.</summary>
+    /// <summary>
+    /// Completes when the next part is taken or released. What was found out about the space before is outdated then.
+    /// </summary>
     public Task NextChange => Volatile.Read(ref _changed).Task;
 
     /// <summary>Takes a part, to write or to remove it. Returns false if it is in use.</summary>

@@ -10,7 +10,9 @@ internal readonly partial record struct DiskSpace(long Size, long Free)
     {
         // There, DriveInfo only takes a drive's letter, but a folder may lead to another disk.
         if (OperatingSystem.IsWindows())
-            return GetDiskFreeSpaceExW(Path.TrimEndingDirectorySeparator(folder) + '\\', out var free, out var size, out _) ? new(size, free) : null;
+            return GetDiskFreeSpaceExW(Path.TrimEndingDirectorySeparator(folder) + '\\', out var free, out var size, out _)
+                ? new(size, free)
+                : null;
         try
         {
             var drive = new DriveInfo(folder);
@@ -22,7 +24,9 @@ internal readonly partial record struct DiskSpace(long Size, long Free)
         }
     }
 
-    /// <summary>What identifies a folder's disk; null if the system doesn't tell. An overlay has the space of another disk.</summary>
+    /// <summary>
+    /// What identifies a folder's disk; null if the system doesn't tell. An overlay has the space of another disk.
+    /// </summary>
     public static string? DeviceOf(string folder) => Mount.Of(folder) is { Type: not "overlay" } mount ? mount.Device : null;
 
     [LibraryImport("kernel32", StringMarshalling = StringMarshalling.Utf16)]

@@ -30,7 +30,9 @@ internal static partial class DiskSync
     /// <summary>What a handle needs for <see cref="Flush"/>. On Windows, .NET silently skips one that can't write.</summary>
     public static FileAccess Access => OperatingSystem.IsWindows() ? FileAccess.ReadWrite : FileAccess.Read;
 
-    /// <summary>Makes the content of a file durable. A file system that can't do that confirms nothing, so this fails there.</summary>
+    /// <summary>
+    /// Makes the content of a file durable. A file system that can't do that confirms nothing, so this fails there.
+    /// </summary>
     public static void Flush(SafeFileHandle file)
     {
         // Elsewhere, this method ignores a file system that can't flush.
@@ -41,11 +43,14 @@ internal static partial class DiskSync
         }
         var error = FlushOnUnix(file);
         if (IsUnsupported(error))
-            throw new IOException("The file system can't flush files, so it can't confirm a transfer. Use a folder on another one.", error);
+            throw new IOException(
+                "The file system can't flush files, so it can't confirm a transfer. Use a folder on another one.", error);
         ThrowIfFailed(error);
     }
 
-    /// <summary>Makes the names in a folder durable. Some file systems have no such call, because they write names at once.</summary>
+    /// <summary>
+    /// Makes the names in a folder durable. Some file systems have no such call, because they write names at once.
+    /// </summary>
     public static void FlushFolder(string folder)
     {
         if (OperatingSystem.IsWindows())
@@ -137,7 +142,8 @@ internal static partial class DiskSync
     internal static void ThrowIfFailed(int error)
     {
         if (error != 0)
-            throw new IOException($"The system hasn't confirmed that data is on the disk: {Marshal.GetPInvokeErrorMessage(error)}", error);
+            throw new IOException(
+                $"The system hasn't confirmed that data is on the disk: {Marshal.GetPInvokeErrorMessage(error)}", error);
     }
 
     private static int FlushOnUnix(SafeFileHandle file)
@@ -159,7 +165,8 @@ internal static partial class DiskSync
         const int InvalidFunction = 1, NotSupported = 50, InvalidParameter = 87;
         try
         {
-            using var handle = File.OpenHandle(folder, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, OfFolder);
+            using var handle = File.OpenHandle(
+                folder, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, OfFolder);
             RandomAccess.FlushToDisk(handle);
         }
         catch (UnauthorizedAccessException)

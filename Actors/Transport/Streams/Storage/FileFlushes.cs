@@ -4,8 +4,8 @@ using Microsoft.Win32.SafeHandles;
 namespace ActorUdp.Streams;
 
 /// <summary>
-/// Flushes and closes files in the background, several at a time. They then share their waits for the device, and the transfer goes on.
-/// Used by one caller at a time.
+/// Flushes and closes files in the background, several at a time. They then share their waits for the device, and the transfer
+/// goes on. Used by one caller at a time.
 /// </summary>
 /// <param name="disk">Runs the flushes.</param>
 /// <param name="flush">Makes the content of a file durable.</param>

@@ -28,7 +28,9 @@ internal static partial class FileName
         if (name is "." or "..")
             return $"'{name}' is a folder";
         if (name.AsSpan().IndexOfAny('/', '\\') is >= 0 and int at)
-            return at == 0 ? "the name is an absolute path; only a plain name is taken" : "the name contains a path; only a plain name is taken";
+            return at == 0
+                ? "the name is an absolute path; only a plain name is taken"
+                : "the name contains a path; only a plain name is taken";
         if (name.Any(char.IsControl))
             return "the name contains control characters";
         if (name.Contains('\uFFFD') || !HasOnlyWholeCharacters(name))
@@ -84,7 +86,9 @@ internal static partial class FileName
         if (name[^1] is '.' or ' ')
             return "on Windows a name cannot end in a point or a space";
         var stem = name.Split('.')[0].TrimEnd();
-        return _windowsDevices.Contains(stem, StringComparer.OrdinalIgnoreCase) ? $"'{stem}' is the name of a device on Windows" : null;
+        return _windowsDevices.Contains(stem, StringComparer.OrdinalIgnoreCase)
+            ? $"'{stem}' is the name of a device on Windows"
+            : null;
     }
 
     private static IEnumerable<string> Numbered(string prefix) => Enumerable.Range(1, 9).Select(n => $"{prefix}{n}");

@@ -20,8 +20,9 @@ internal static partial class FileRename
     public static void Replace(string path, string newPath) => Move(path, newPath, overwrite: true);
 
     /// <summary>
-    /// Renames a file unless the new name exists. Of several threads or processes that choose the same name at the same time, only one succeeds.
-    /// <see cref="File.Move(string, string, bool)"/> guarantees this only on Windows: elsewhere, it looks for the new name before it renames.
+    /// Renames a file unless the new name exists. Of several threads or processes that choose the same name at the same time,
+    /// only one succeeds. <see cref="File.Move(string, string, bool)"/> guarantees this only on Windows: elsewhere, it looks for
+    /// the new name before it renames.
     /// </summary>
     /// <returns>False if the new name exists.</returns>
     /// <exception cref="IOException">The file can't be renamed for another reason.</exception>

@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 namespace ActorUdp.Streams;
 
 /// <summary>
-/// Appends to a file. Written data goes to the disk soon, so that the end of a large file doesn't take long. It goes there in small
-/// parts, which never keep the processor busy for long.
+/// Appends to a file. Written data goes to the disk soon, so that the end of a large file doesn't take long. It goes there in
+/// small parts, which never keep the processor busy for long.
 /// </summary>
 internal sealed class FileWriter : IDisposable
 {

@@ -33,8 +33,8 @@ internal sealed class ExistingFile(Disk disk, string path) : StreamTarget
     public override ValueTask DiscardAsync() => throw Refusal();
 
     /// <returns>
-    /// Null if Windows refuses the write access that a flush needs: the file is read-only, or a program reads it. If a transfer has stored
-    /// the file, it was flushed before it got its name.
+    /// Null if Windows refuses the write access that a flush needs: the file is read-only, or a program reads it. If a transfer
+    /// has stored the file, it was flushed before it got its name.
     /// </returns>
     private SafeFileHandle? TryOpenForFlush()
     {
@@ -59,7 +59,8 @@ internal sealed class ExistingFile(Disk disk, string path) : StreamTarget
 /// <param name="finalPath">The path of the complete file.</param>
 /// <param name="flushToDisk">Makes the written content durable.</param>
 /// <param name="idle">The other parts of the folder.</param>
-internal sealed class IncompleteFile(Part part, string finalPath, Action<SafeFileHandle> flushToDisk, IdleParts idle) : StreamTarget
+internal sealed class IncompleteFile(
+    Part part, string finalPath, Action<SafeFileHandle> flushToDisk, IdleParts idle) : StreamTarget
 {
     private readonly FileWriter _file = new(idle.Disk, part.Path, FileMode.OpenOrCreate, part.IsPublic);
     private bool _isStored;
@@ -72,7 +73,8 @@ internal sealed class IncompleteFile(Part part, string finalPath, Action<SafeFil
         // The hash must be that of the bytes on the disk.
         Flush();
         DiskSync.DropCache(_file.Handle);
-        return new FileStream(new SafeFileHandle(_file.Handle.DangerousGetHandle(), ownsHandle: false), FileAccess.Read, bufferSize: 0);
+        return new FileStream(
+            new SafeFileHandle(_file.Handle.DangerousGetHandle(), ownsHandle: false), FileAccess.Read, bufferSize: 0);
     }
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)

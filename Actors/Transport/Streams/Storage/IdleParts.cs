@@ -35,7 +35,9 @@ internal sealed class IdleParts(PartRules rules, TimeProvider time, Disk disk)
     /// <summary>Whether <see cref="RemoveExpired"/> has something to do.</summary>
     public bool HasExpired => Find(IsExpired).Length > 0;
 
-    /// <summary>The space that a file takes on common file systems. For many small files, that is far more than their content.</summary>
+    /// <summary>
+    /// The space that a file takes on common file systems. For many small files, that is far more than their content.
+    /// </summary>
     public static long SpaceFor(long length) => (length + BlockSize - 1) / BlockSize * BlockSize;
 
     /// <summary>The bytes of a part on the disk; 0 if it doesn't exist.</summary>
@@ -110,7 +112,9 @@ internal sealed class IdleParts(PartRules rules, TimeProvider time, Disk disk)
             _parts.Remove(part);
     }
 
-    /// <summary>Removes the parts that are too old. Now and then, it also looks for those that other processes have left.</summary>
+    /// <summary>
+    /// Removes the parts that are too old. Now and then, it also looks for those that other processes have left.
+    /// </summary>
     public void RemoveUseless()
     {
         if (IsScanDue())

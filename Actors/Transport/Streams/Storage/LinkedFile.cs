@@ -2,10 +2,14 @@ using System.Runtime.InteropServices;
 
 namespace ActorUdp.Streams;
 
-/// <summary>Follows symbolic links as the system does. .NET joins their targets as text, which is wrong below a linked folder.</summary>
+/// <summary>
+/// Follows symbolic links as the system does. .NET joins their targets as text, which is wrong below a linked folder.
+/// </summary>
 internal static partial class LinkedFile
 {
-    /// <summary>The file that a path leads to. The <see cref="FileInfo"/> of a link would have the link's own length and time.</summary>
+    /// <summary>
+    /// The file that a path leads to. The <see cref="FileInfo"/> of a link would have the link's own length and time.
+    /// </summary>
     /// <exception cref="IOException">A link leads nowhere, or in a circle.</exception>
     public static FileInfo At(string path)
     {

@@ -3,8 +3,8 @@ using ActorUdp.Diagnostics;
 namespace ActorUdp.Streams;
 
 /// <summary>
-/// The incomplete content of a running transfer: a hidden file or folder, and space on the disk for the rest. Nobody else removes it.
-/// Used by one caller at a time.
+/// The incomplete content of a running transfer: a hidden file or folder, and space on the disk for the rest.
+/// Nobody else removes it. Used by one caller at a time.
 /// </summary>
 internal sealed class Part : IDisposable
 {
@@ -73,7 +73,9 @@ internal sealed class Part : IDisposable
         }
     }
 
-    /// <summary>Waits until the disk has space for the next bytes. Idle parts give way, and running transfers take turns.</summary>
+    /// <summary>
+    /// Waits until the disk has space for the next bytes. Idle parts give way, and running transfers take turns.
+    /// </summary>
     /// <exception cref="StreamRefusedException">The bytes don't fit, whatever the others do.</exception>
     public async ValueTask MakeRoomAsync(long bytes, CancellationToken cancellationToken)
     {

@@ -48,23 +48,27 @@ public sealed class StreamFolder : StreamStore
     internal override StreamStore On(Disk disk, TimeProvider time) =>
         disk == Disk.OfProcess ? this : new StreamFolder(Path, time, disk);
 
-    internal override async ValueTask<StreamTarget> OpenAsync(StreamOffer offer, TransferWait wait, CancellationToken cancellationToken)
+    internal override async ValueTask<StreamTarget> OpenAsync(
+        StreamOffer offer, TransferWait wait, CancellationToken cancellationToken)
     {
         if (FileName.Fault(offer.Name, OperatingSystem.IsWindows()) is { } fault)
             throw new StreamRefusedException(StreamRefusal.BadName, fault);
         Parts.RemoveUseless();
         var path = System.IO.Path.Combine(Path, offer.Name);
         if (Parts.IsDiscarded(path))
-            throw new StreamRefusedException(StreamRefusal.StorageFailed, "the receiver has a file with this name whose flush has failed; remove it");
+            throw new StreamRefusedException(
+                StreamRefusal.StorageFailed, "the receiver has a file with this name whose flush has failed; remove it");
         if (Parts.IsStored(offer.Name))
         {
             Parts.RemoveAllOf(offer.Name);
 
-            // With the same length, it is probably the same content: this node ended before it could confirm it. The hash decides.
+            // With the same length, it is probably the same content: this node ended before it could confirm it.
+            // The hash decides.
             var mayBeSame = File.Exists(path) && new FileInfo(path).Length == offer.Length;
             return mayBeSame ? new ExistingFile(Parts.Disk, path) : throw ExistingFile.Refusal();
         }
-        var part = await Part.OpenAsync(Parts, offer.Name, offer, offer.Length ?? 0, wait, cancellationToken).ConfigureAwait(true);
+        var part = await Part.OpenAsync(Parts, offer.Name, offer, offer.Length ?? 0, wait, cancellationToken)
+            .ConfigureAwait(true);
         try
         {
             return new IncompleteFile(part, path, Flush, Parts);

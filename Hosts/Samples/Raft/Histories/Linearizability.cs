@@ -1,9 +1,9 @@
 namespace ActorUdp.Samples.Raft.Histories;
 
 /// <summary>
-/// Checks whether a history is linearizable: whether each operation can have happened at one moment between its start and its end, so
-/// that each read returns the latest write. The search is Wing and Gong's, with Lowe's memory of the configurations that failed
-/// ("Testing for linearizability", 2017).
+/// Checks whether a history is linearizable: whether each operation can have happened at one moment between its start and its
+/// end, so that each read returns the latest write. The search is Wing and Gong's, with Lowe's memory of the configurations that
+/// failed ("Testing for linearizability", 2017).
 /// </summary>
 internal static class Linearizability
 {
@@ -23,8 +23,8 @@ internal static class Linearizability
     }
 
     /// <summary>
-    /// Gives each operation an end. A write without an answer happened before the end of the first read that returned its value. A write
-    /// that nobody read makes no difference. It is left out, like reads without an answer.
+    /// Gives each operation an end. A write without an answer happened before the end of the first read that returned its value.
+    /// A write that nobody read makes no difference. It is left out, like reads without an answer.
     /// </summary>
     private static List<Operation> Complete(Operation[] operations)
     {
@@ -49,9 +49,9 @@ internal static class Linearizability
     }
 
     /// <summary>
-    /// Puts the operations of one key in order, one after the other. The starts and ends of those that are left form a linked list. Any
-    /// operation that starts before the first end may be next. Because each value is written once, all reads of a value come before the
-    /// next write.
+    /// Puts the operations of one key in order, one after the other. The starts and ends of those that are left form a linked
+    /// list. Any operation that starts before the first end may be next. Because each value is written once, all reads of a value
+    /// come before the next write.
     /// </summary>
     private sealed class Search
     {
@@ -74,7 +74,8 @@ internal static class Linearizability
             _operations = operations;
             (long Time, bool IsStart, int Operation)[] events =
             [
-                .. operations.SelectMany((operation, i) => new[] { (operation.StartedAt, true, i), (operation.EndedAt!.Value, false, i) })
+                .. operations.SelectMany(
+                    (operation, i) => new[] { (operation.StartedAt, true, i), (operation.EndedAt!.Value, false, i) })
                     // Operations also overlap if one ends when the other starts, so starts come first.
                     .OrderBy(e => e.Item1).ThenByDescending(e => e.Item2),
             ];
@@ -102,7 +103,8 @@ internal static class Linearizability
         }
 
         /// <summary>
-        /// Searches for an order. Returns null if there is one. Otherwise, returns the operation at which the longest attempt ended.
+        /// Searches for an order. Returns null if there is one. Otherwise, returns the operation at which the longest attempt
+        /// ended.
         /// </summary>
         public Operation? Run()
         {

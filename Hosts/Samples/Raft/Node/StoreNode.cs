@@ -23,8 +23,8 @@ internal static class StoreNode
 
     /// <summary>The name of a key.</summary>
     /// <remarks>
-    /// All names have the same length, because of an error in Kahuna 1.14.9. Its snapshots have pages of 256 keys, and miss keys whose name
-    /// is the beginning of the last name of a page: "key-6" is lost after "key-60".
+    /// All names have the same length, because of an error in Kahuna 1.14.9. Its snapshots have pages of 256 keys, and miss keys
+    /// whose name is the beginning of the last name of a page: "key-6" is lost after "key-60".
     /// </remarks>
     public static string KeyOf(string prefix, int number) => string.Create(CultureInfo.InvariantCulture, $"{prefix}-{number:D6}");
 
@@ -44,7 +44,8 @@ internal static class StoreNode
             .AddSimpleConsole(line => line.SingleLine = true)
             .Services.Configure<ConsoleLoggerOptions>(console => console.LogToStandardErrorThreshold = LogLevel.Trace));
         var calls = new PeerCalls();
-        var raftTransport = new UdpRaft(calls, addresses, index) { StopInSnapshot = stopsInSnapshot ? () => Tell("InSnapshot") : null };
+        var raftTransport =
+            new UdpRaft(calls, addresses, index) { StopInSnapshot = stopsInSnapshot ? () => Tell("InSnapshot") : null };
         var configuration = new KahunaConfiguration { InterNodeGrpcScheme = GrpcServer.Scheme };
         var security = new RaftTransportSecurityOptions { RequireTls = false };
         var grpcLog = loggers.CreateLogger<GrpcInterNodeCommunication>();
@@ -69,7 +70,8 @@ internal static class StoreNode
             if (isGrpc)
                 calls.Open(system);
             else
-                raftTransport.Open(system, (RaftManager)node.Raft, Path.Combine(folder, "snapshots"), loggers.CreateLogger<IRaft>());
+                raftTransport.Open(
+                    system, (RaftManager)node.Raft, Path.Combine(folder, "snapshots"), loggers.CreateLogger<IRaft>());
         });
         if (isGrpc)
             _ = await GrpcServer.StartAsync(address.Port, node, configuration);
@@ -105,8 +107,8 @@ internal static class StoreNode
     }
 
     /// <summary>
-    /// Removes the log of a shard that this node leads, up to the last entry that the store has saved. The engine does the same when the
-    /// log is long enough. Replicas that were stopped meanwhile then need a snapshot.
+    /// Removes the log of a shard that this node leads, up to the last entry that the store has saved. The engine does the same
+    /// when the log is long enough. Replicas that were stopped meanwhile then need a snapshot.
     /// </summary>
     private static async Task ShortenLogAsync(EmbeddedKahunaNode node, int shard)
     {
@@ -133,35 +135,39 @@ internal static class StoreNode
         catch (Exception e)
         {
             var shards = isRestored.Select(
-                (restored, shard) => $"shard {shard}: restored {restored}, leader {node.Raft.GetPartitionLeaderHint(shard) ?? "unknown"}");
+                (restored, shard) =>
+                    $"shard {shard}: restored {restored}, leader {node.Raft.GetPartitionLeaderHint(shard) ?? "unknown"}");
             await System.Console.Error.WriteLineAsync($"{e}\n{string.Join('\n', shards)}");
             Environment.Exit(1);
         }
     }
 
-    private static EmbeddedKahunaOptions Options(PeerAddress address, int index, string folder, RaftTransportSecurityOptions security) => new()
-    {
-        NodeName = $"node-{index + 1}",
-        NodeId = index + 1,
-        Host = address.Host,
-        Port = address.Port,
-        InitialPartitions = Shards,
-        Storage = "rocksdb",
-        StoragePath = Path.Combine(folder, "data"),
-        StorageRevision = "1",
-        WalStorage = "rocksdb",
-        WalPath = Path.Combine(folder, "log"),
-        WalRevision = "1",
-        TransportSecurity = security,
-        // The engine's timing for several machines. With its timing for embedded nodes, there would be an election whenever this machine is
-        // busy.
-        HeartbeatInterval = TimeSpan.FromMilliseconds(500),
-        StartElectionTimeout = 2_000,
-        EndElectionTimeout = 4_000,
-        // The run kills only processes, not the machine. Their files survive without being flushed to the disk.
-        WalSyncWrites = false,
-        RocksDbDirectReads = false,
-    };
+    private static EmbeddedKahunaOptions Options(
+        PeerAddress address, int index, string folder, RaftTransportSecurityOptions security) =>
+        new()
+        {
+            NodeName = $"node-{index + 1}",
+            NodeId = index + 1,
+            Host = address.Host,
+            Port = address.Port,
+            InitialPartitions = Shards,
+            Storage = "rocksdb",
+            StoragePath = Path.Combine(folder, "data"),
+            StorageRevision = "1",
+            WalStorage = "rocksdb",
+            WalPath = Path.Combine(folder, "log"),
+            WalRevision = "1",
+            TransportSecurity = security,
+            // The engine's timing for several machines. With its timing for embedded nodes, there would be an election whenever
+            // this machine is busy.
+            HeartbeatInterval = TimeSpan.FromMilliseconds(500),
+            StartElectionTimeout = 2_000,
+            EndElectionTimeout = 4_000,
+            // The run kills only processes, not the machine. Their files survive without being flushed to the disk.
+            WalSyncWrites = false,
+            RocksDbDirectReads = false,
+        };
 
-    private static void Tell(string name, int? shard = null) => ProcessCommands.Tell(new() { ["event"] = name, ["shard"] = shard });
+    private static void Tell(string name, int? shard = null) =>
+        ProcessCommands.Tell(new() { ["event"] = name, ["shard"] = shard });
 }

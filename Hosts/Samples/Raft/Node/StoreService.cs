@@ -3,7 +3,9 @@ using Kahuna;
 
 namespace ActorUdp.Samples.Raft.Node;
 
-/// <summary>Answers reads and writes from clients, and those that other nodes pass on because this node leads the shard.</summary>
+/// <summary>
+/// Answers reads and writes from clients, and those that other nodes pass on because this node leads the shard.
+/// </summary>
 internal static class StoreService
 {
     public const string Set = "set";
@@ -12,8 +14,8 @@ internal static class StoreService
     private static readonly AsyncLocal<bool> _isForwarded = new();
 
     /// <summary>
-    /// Whether the current request comes from another node. It isn't passed on again: nodes that don't agree on the leader would send it
-    /// back and forth.
+    /// Whether the current request comes from another node. It isn't passed on again: nodes that don't agree on the leader would
+    /// send it back and forth.
     /// </summary>
     public static bool IsForwarded => _isForwarded.Value;
 
@@ -40,7 +42,8 @@ internal static class StoreService
     {
         var request = StoreMessages.ReadSetRequest(message);
         return StoreMessages.Write(await store.LocateAndTrySetKeyValue(
-            request.Transaction, request.Key, request.Value, request.CompareValue, request.CompareRevision, request.Flags, request.ExpiresMs,
+            request.Transaction, request.Key, request.Value, request.CompareValue,
+            request.CompareRevision, request.Flags, request.ExpiresMs,
             request.Durability, CancellationToken.None, request.Generation));
     }
 

@@ -9,8 +9,8 @@ internal static class Conclusion
 {
     /// <param name="reports">The run with ActorUdp, and optionally the same run with the engine's own transport.</param>
     /// <returns>
-    /// Whether ActorUdp caused no violation. A violation is the engine's fault only if the same kind occurred at least as often in the run
-    /// with its own transport.
+    /// Whether ActorUdp caused no violation. A violation is the engine's fault only if the same kind occurred at least as often
+    /// in the run with its own transport.
     /// </returns>
     public static bool Print(IReadOnlyList<RunReport> reports)
     {
@@ -37,12 +37,15 @@ internal static class Conclusion
             if (found == 0)
                 return true;
             var isEngine = control is not null && count(control) >= found;
+            var verdict = isEngine ? "This is a fault of the engine, and doesn't count." : "This is not only the engine's fault.";
             var comparison = control is null
                 ? "Try --vs grpc to find out whether the engine is the cause."
-                : $"With gRPC: {count(control)}. {(isEngine ? "This is a fault of the engine, and doesn't count." : "This is not only the engine's fault.")}";
+                : $"With gRPC: {count(control)}. {verdict}";
             Output.Line($"The store {problem}: {found}. {comparison}");
             foreach (var operation in examples(reports[0]).Take(5))
-                Output.Line($"  {operation.Key}: {(operation.IsWrite ? "the write" : "a read")} of {operation.Value?.ToString(CultureInfo.InvariantCulture) ?? "nothing"} by client {operation.Client}");
+                Output.Line(
+                    $"  {operation.Key}: {(operation.IsWrite ? "the write" : "a read")} of "
+                        + $"{operation.Value?.ToString(CultureInfo.InvariantCulture) ?? "nothing"} by client {operation.Client}");
             return isEngine;
         }
     }

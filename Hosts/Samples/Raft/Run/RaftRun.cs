@@ -6,7 +6,8 @@ using ActorUdp.Samples.Raft.Node;
 namespace ActorUdp.Samples.Raft.Run;
 
 /// <summary>
-/// Kills the replica that leads most shards, lets another one rejoin through a snapshot, and checks the answers that clients got meanwhile.
+/// Kills the replica that leads most shards, lets another one rejoin through a snapshot, and checks the answers that clients got
+/// meanwhile.
 /// </summary>
 internal sealed class RaftRun(RunOptions options, CancellationToken cancelled)
 {
@@ -105,8 +106,11 @@ internal sealed class RaftRun(RunOptions options, CancellationToken cancelled)
         var after = await cluster.SettleAsync();
         var elections = shards.Zip(after).Count(pair => pair.First.Term != pair.Second.Term);
 
-        Note($"the snapshot was installed after {Human.Duration(rejoin)}; node {follower + 1} takes over shard {LargeShard}, and its data is read");
-        await cluster.DoAsync(after[LargeShard - 1].Leader, "transfer", ("shard", LargeShard), ("to", cluster.Addresses[follower]));
+        Note(
+            $"the snapshot was installed after {Human.Duration(rejoin)}; node {follower + 1} takes over shard {LargeShard}, "
+                + "and its data is read");
+        await cluster.DoAsync(
+            after[LargeShard - 1].Leader, "transfer", ("shard", LargeShard), ("to", cluster.Addresses[follower]));
         await cluster.DoAsync(follower, "verify", ("shard", LargeShard), ("bytes", options.SnapshotBytes));
         return (rejoin, elections);
     }

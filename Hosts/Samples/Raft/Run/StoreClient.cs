@@ -30,7 +30,8 @@ internal sealed class StoreClient : IAsyncDisposable
     {
         var bytes = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, value);
-        var answer = await CallAsync(replica, StoreService.Set, StoreMessages.Write(new SetRequest { Key = key, Value = bytes }), limit);
+        var answer = await CallAsync(
+            replica, StoreService.Set, StoreMessages.Write(new SetRequest { Key = key, Value = bytes }), limit);
         return answer is not null && StoreMessages.ReadSetAnswer(answer).Type == KeyValueResponseType.Set;
     }
 

@@ -7,7 +7,9 @@ using ActorUdp.Samples.Raft.Node;
 
 namespace ActorUdp.Samples.Raft.Run;
 
-/// <summary>The processes of the replicas, and the folder with their data. Disposing kills the processes and deletes the folder.</summary>
+/// <summary>
+/// The processes of the replicas, and the folder with their data. Disposing kills the processes and deletes the folder.
+/// </summary>
 internal sealed class StoreCluster : IDisposable
 {
     public const int Replicas = 3;
@@ -82,12 +84,14 @@ internal sealed class StoreCluster : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private static bool Is(ProcessEvent happened, string name, int shard) => happened.Is(name) && happened.Number("shard") == shard;
+    private static bool Is(ProcessEvent happened, string name, int shard) =>
+        happened.Is(name) && happened.Number("shard") == shard;
 
     private static string[] FreeAddresses()
     {
         // All sockets stay open until the last one is bound, so that the ports differ. UDP and TCP use the same port numbers.
-        Socket[] sockets = [.. Enumerable.Range(0, Replicas).Select(_ => new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp))];
+        Socket[] sockets = [.. Enumerable.Range(0, Replicas).Select(_ =>
+            new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp))];
         try
         {
             foreach (var socket in sockets)

@@ -26,16 +26,17 @@ internal sealed class Workload(StoreCluster cluster, StoreClient client)
     public int Count => _history.Count;
 
     /// <summary>Reads and writes until cancelled.</summary>
-    public Task RunAsync(CancellationToken stopped) => Task.WhenAll(Enumerable.Range(0, Clients).Select(number => Task.Run(async () =>
-    {
-        var random = new Random(number);
-        while (!stopped.IsCancellationRequested)
+    public Task RunAsync(CancellationToken stopped) =>
+        Task.WhenAll(Enumerable.Range(0, Clients).Select(number => Task.Run(async () =>
         {
-            var key = KeyOf(random.Next(Keys));
-            if (!await (random.Next(2) == 0 ? WriteAsync(number, key) : ReadAsync(number, key)))
-                await Task.Delay(Retry.Pause, CancellationToken.None);
-        }
-    }, CancellationToken.None)));
+            var random = new Random(number);
+            while (!stopped.IsCancellationRequested)
+            {
+                var key = KeyOf(random.Next(Keys));
+                if (!await (random.Next(2) == 0 ? WriteAsync(number, key) : ReadAsync(number, key)))
+                    await Task.Delay(Retry.Pause, CancellationToken.None);
+            }
+        }, CancellationToken.None)));
 
     /// <summary>Writes each key once more.</summary>
     public Task WriteAllAsync(CancellationToken cancelled) => ForEachKeyAsync(WriteAsync, cancelled);
@@ -43,11 +44,14 @@ internal sealed class Workload(StoreCluster cluster, StoreClient client)
     /// <summary>Reads each key once more. Writes that the store confirmed must be there.</summary>
     public Task ReadAllAsync(CancellationToken cancelled) => ForEachKeyAsync(ReadAsync, cancelled);
 
-    /// <summary>Returns the latencies of the confirmed writes that started between two timestamps of <see cref="Stopwatch"/>.</summary>
+    /// <summary>
+    /// Returns the latencies of the confirmed writes that started between two timestamps of <see cref="Stopwatch"/>.
+    /// </summary>
     public LongHistogram WriteLatencies(long from, long until)
     {
         var latencies = Latencies.NewHistogram();
-        foreach (var write in _history.Where(o => o is { IsWrite: true, EndedAt: not null } && o.StartedAt >= from && o.StartedAt < until))
+        foreach (var write in _history.Where(
+            o => o is { IsWrite: true, EndedAt: not null } && o.StartedAt >= from && o.StartedAt < until))
             latencies.Record((long)Stopwatch.GetElapsedTime(write.StartedAt, write.EndedAt!.Value).TotalNanoseconds);
         return latencies;
     }
@@ -76,13 +80,14 @@ internal sealed class Workload(StoreCluster cluster, StoreClient client)
         return isAnswered;
     }
 
-    private void Record(int number, string key, bool isWrite, long? value, long started, bool isAnswered) => _history.Enqueue(new Operation
-    {
-        Client = number,
-        Key = key,
-        IsWrite = isWrite,
-        Value = value,
-        StartedAt = started,
-        EndedAt = isAnswered ? Stopwatch.GetTimestamp() : null,
-    });
+    private void Record(int number, string key, bool isWrite, long? value, long started, bool isAnswered) =>
+        _history.Enqueue(new Operation
+        {
+            Client = number,
+            Key = key,
+            IsWrite = isWrite,
+            Value = value,
+            StartedAt = started,
+            EndedAt = isAnswered ? Stopwatch.GetTimestamp() : null,
+        });
 }

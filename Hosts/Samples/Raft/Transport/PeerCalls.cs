@@ -19,15 +19,18 @@ internal sealed class PeerCalls
     private long _lastCall;
 
     /// <summary>Answers the requests to a service, several at a time. Call it before <see cref="Open"/>.</summary>
-    public void Answer(string service, Func<byte[], Task<byte[]>> handler) => _services.Add(service, (in ReceivedPayload message) =>
-    {
-        var number = message.Payload[..NumberLength].ToArray();
-        var request = message.Payload[NumberLength..].ToArray();
-        var answers = message.ReplyTo!;
-        _ = Task.Run(() => AnswerAsync(number, request, answers, handler));
-    });
+    public void Answer(string service, Func<byte[], Task<byte[]>> handler) =>
+        _services.Add(service, (in ReceivedPayload message) =>
+        {
+            var number = message.Payload[..NumberLength].ToArray();
+            var request = message.Payload[NumberLength..].ToArray();
+            var answers = message.ReplyTo!;
+            _ = Task.Run(() => AnswerAsync(number, request, answers, handler));
+        });
 
-    /// <summary>Starts the transport, if necessary, and the services. Requests to a service that doesn't exist get no answer.</summary>
+    /// <summary>
+    /// Starts the transport, if necessary, and the services. Requests to a service that doesn't exist get no answer.
+    /// </summary>
     public void Open(ActorSystem system)
     {
         HostSystem.OpenEvents(system, OnEvent);
@@ -40,7 +43,8 @@ internal sealed class PeerCalls
     /// <summary>Sends a request and waits for the answer.</summary>
     /// <exception cref="IOException">The peer can't be reached, or the request failed there.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled before the answer came.</exception>
-    public async Task<byte[]> CallAsync(string peer, ChannelKind kind, string service, byte[] request, CancellationToken cancellationToken)
+    public async Task<byte[]> CallAsync(
+        string peer, ChannelKind kind, string service, byte[] request, CancellationToken cancellationToken)
     {
         var number = Interlocked.Increment(ref _lastCall);
         var answer = new TaskCompletionSource<byte[]>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -63,7 +67,8 @@ internal sealed class PeerCalls
     }
 
     /// <summary>
-    /// Sends an answer. It contains the number of the request, a byte that is 1 if the request failed, and the result or the error.
+    /// Sends an answer. It contains the number of the request, a byte that is 1 if the request failed, and the result or the
+    /// error.
     /// </summary>
     private static async Task AnswerAsync(byte[] number, byte[] request, PeerChannel answers, Func<byte[], Task<byte[]>> handler)
     {

@@ -10,7 +10,13 @@ internal static class RaftMessages
     {
         Type = GrpcBatchRequestsRequestType.Handshake,
         Handshake =
-            new() { NodeId = request.NodeId, Partition = request.Partition, MaxLogId = request.MaxLogId, Endpoint = request.Endpoint },
+            new()
+            {
+                NodeId = request.NodeId,
+                Partition = request.Partition,
+                MaxLogId = request.MaxLogId,
+                Endpoint = request.Endpoint,
+            },
     };
 
     public static GrpcBatchRequestsRequestItem Convert(VoteRequest request) => new()

@@ -42,7 +42,9 @@ internal sealed record GetRequest
     public KeyValueReadMode Mode { get; init; }
 }
 
-/// <summary>Writes and reads the messages between clients and nodes, and between nodes. All processes run the same program.</summary>
+/// <summary>
+/// Writes and reads the messages between clients and nodes, and between nodes. All processes run the same program.
+/// </summary>
 internal static class StoreMessages
 {
     public static byte[] Write(SetRequest request) => Write(writer =>
@@ -132,7 +134,8 @@ internal static class StoreMessages
         using var reader = Read(message);
         var type = (KeyValueResponseType)reader.ReadInt32();
         return (type, !reader.ReadBoolean() ? null : new ReadOnlyKeyValueEntry(
-            ReadBytes(reader), reader.ReadInt64(), ReadTime(reader), ReadTime(reader), ReadTime(reader), (KeyValueState)reader.ReadInt32()));
+            ReadBytes(reader), reader.ReadInt64(), ReadTime(reader), ReadTime(reader),
+            ReadTime(reader), (KeyValueState)reader.ReadInt32()));
     }
 
     private static byte[] Write(Action<BinaryWriter> write)
@@ -151,7 +154,8 @@ internal static class StoreMessages
         writer.Write(bytes ?? []);
     }
 
-    private static byte[]? ReadBytes(BinaryReader reader) => reader.ReadInt32() is var length and >= 0 ? reader.ReadBytes(length) : null;
+    private static byte[]? ReadBytes(BinaryReader reader) =>
+        reader.ReadInt32() is var length and >= 0 ? reader.ReadBytes(length) : null;
 
     private static void Write(BinaryWriter writer, HLCTimestamp time)
     {

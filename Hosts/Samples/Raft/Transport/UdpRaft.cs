@@ -14,7 +14,9 @@ using Gossip = Kommander.Gossip;
 
 namespace ActorUdp.Samples.Raft.Transport;
 
-/// <summary>Connects the engine to ActorUdp. Heartbeats, votes and acknowledgements overtake logs, and logs overtake snapshots.</summary>
+/// <summary>
+/// Connects the engine to ActorUdp. Heartbeats, votes and acknowledgements overtake logs, and logs overtake snapshots.
+/// </summary>
 /// <param name="calls">Carries the engine's requests that need an answer.</param>
 /// <param name="nodes">The addresses of all nodes. Each has a replica of each shard.</param>
 /// <param name="self">The index of this node.</param>
@@ -26,7 +28,9 @@ internal sealed class UdpRaft(PeerCalls calls, string[] nodes, int self) : IComm
     private ConsensusTransport _transport = null!;
     private RaftManager _raft = null!;
 
-    /// <summary>For the run: called when a snapshot begins, which is then never installed. Null: snapshots are installed.</summary>
+    /// <summary>
+    /// For the run: called when a snapshot begins, which is then never installed. Null: snapshots are installed.
+    /// </summary>
     public Action? StopInSnapshot { get; init; }
 
     public void Open(ActorSystem system, RaftManager raft, string snapshotFolder, ILogger<IRaft> logger)
@@ -83,7 +87,8 @@ internal sealed class UdpRaft(PeerCalls calls, string[] nodes, int self) : IComm
         await EngineSnapshots.InstallAsync(_raft, snapshot, cancellationToken);
     }
 
-    public Task<SnapshotResponse> SendInstallSnapshot(RaftManager raft, RaftNode node, SnapshotRequest part, CancellationToken token) =>
+    public Task<SnapshotResponse> SendInstallSnapshot(
+        RaftManager raft, RaftNode node, SnapshotRequest part, CancellationToken token) =>
         _snapshots.SendAsync(_transport, ReplicaAt(nodes[self]), ReplicaAt(node.Endpoint), part, token);
 
     public Task<RequestVotesResponse> RequestVotes(RaftManager raft, RaftNode node, RequestVotesRequest request) =>
@@ -95,24 +100,29 @@ internal sealed class UdpRaft(PeerCalls calls, string[] nodes, int self) : IComm
     public Task<AppendLogsResponse> AppendLogs(RaftManager raft, RaftNode node, AppendLogsRequest request) =>
         SendAsync<AppendLogsResponse>(node, RaftMessages.Convert(request));
 
-    public Task<CompleteAppendLogsResponse> CompleteAppendLogs(RaftManager raft, RaftNode node, CompleteAppendLogsRequest request) =>
+    public Task<CompleteAppendLogsResponse> CompleteAppendLogs(
+        RaftManager raft, RaftNode node, CompleteAppendLogsRequest request) =>
         SendAsync<CompleteAppendLogsResponse>(node, RaftMessages.Convert(request));
 
     public Task<BatchRequestsResponse> BatchRequests(RaftManager raft, RaftNode node, BatchRequestsRequest request) =>
         SendAsync<BatchRequestsResponse>(node, (request.Requests ?? []).Select(RaftMessages.Convert));
 
     public Task<HandshakeResponse> Handshake(RaftManager raft, RaftNode node, HandshakeRequest request) =>
-        CallAsync(node, request, new HandshakeResponse(), raft.Configuration.LeadershipConfirmationTimeout, CancellationToken.None);
+        CallAsync(
+            node, request, new HandshakeResponse(), raft.Configuration.LeadershipConfirmationTimeout, CancellationToken.None);
 
-    public Task<Gossip.PingResponse> SendPing(RaftManager raft, RaftNode node, Gossip.PingRequest request, CancellationToken token) =>
+    public Task<Gossip.PingResponse> SendPing(
+        RaftManager raft, RaftNode node, Gossip.PingRequest request, CancellationToken token) =>
         CallAsync(node, request, new Gossip.PingResponse(Alive: false, 0), raft.Configuration.PingTimeout, token);
 
-    public Task<Gossip.PingReqResponse> SendPingReq(RaftManager raft, RaftNode node, Gossip.PingReqRequest request, CancellationToken token) =>
+    public Task<Gossip.PingReqResponse> SendPingReq(
+        RaftManager raft, RaftNode node, Gossip.PingReqRequest request, CancellationToken token) =>
         CallAsync(node, request, new Gossip.PingReqResponse(Reached: false), raft.Configuration.PingTimeout * 2, token);
 
     public Task<GetReadIndexResponse> GetReadIndex(
         RaftManager raft, RaftNode node, GetReadIndexRequest request, CancellationToken token) =>
-        CallAsync(node, request, new GetReadIndexResponse(Success: false), raft.Configuration.LeadershipConfirmationTimeout, token);
+        CallAsync(
+            node, request, new GetReadIndexResponse(Success: false), raft.Configuration.LeadershipConfirmationTimeout, token);
 
     // The members of this cluster are fixed: they don't join or leave.
     public Task<JoinResponse> SendJoin(RaftManager raft, RaftNode node, JoinRequest request) =>
@@ -135,7 +145,8 @@ internal sealed class UdpRaft(PeerCalls calls, string[] nodes, int self) : IComm
         {
             var shard = (ulong)RaftMessages.ShardOf(message);
             var traffic = message.AppendLogs is { Logs.Count: > 0 } ? TrafficClass.Replication : TrafficClass.Heartbeat;
-            await _transport.SendAsync(new(shard, ReplicaAt(nodes[self]), ReplicaAt(node.Endpoint), traffic), message.ToByteArray());
+            await _transport.SendAsync(
+                new(shard, ReplicaAt(nodes[self]), ReplicaAt(node.Endpoint), traffic), message.ToByteArray());
         }
         return new TResponse();
     }

@@ -8,8 +8,8 @@ using Kommander.Time;
 namespace ActorUdp.Samples.Raft.Transport;
 
 /// <summary>
-/// Passes reads and writes to the node that leads the shard. The store has 69 such methods, for locks, transactions, sequences and ranges.
-/// This sample uses two of them. The others fail with an error that names them.
+/// Passes reads and writes to the node that leads the shard. The store has 69 such methods, for locks, transactions, sequences
+/// and ranges. This sample uses two of them. The others fail with an error that names them.
 /// </summary>
 internal class UdpStore : DispatchProxy
 {
@@ -54,7 +54,8 @@ internal class UdpStore : DispatchProxy
         if (StoreService.IsForwarded)
             return (KeyValueResponseType.MustRetry, 0, default);
         return StoreMessages.ReadSetAnswer(await _calls.CallAsync(
-            node, ChannelKind.Ordinary, StoreService.Forwarded(StoreService.Set), StoreMessages.Write(request), cancellationToken));
+            node, ChannelKind.Ordinary, StoreService.Forwarded(StoreService.Set),
+            StoreMessages.Write(request), cancellationToken));
     }
 
     private async Task<(KeyValueResponseType Type, ReadOnlyKeyValueEntry? Entry)> GetAsync(
@@ -63,6 +64,7 @@ internal class UdpStore : DispatchProxy
         if (StoreService.IsForwarded)
             return (KeyValueResponseType.MustRetry, null);
         return StoreMessages.ReadGetAnswer(await _calls.CallAsync(
-            node, ChannelKind.Ordinary, StoreService.Forwarded(StoreService.Get), StoreMessages.Write(request), cancellationToken));
+            node, ChannelKind.Ordinary, StoreService.Forwarded(StoreService.Get),
+            StoreMessages.Write(request), cancellationToken));
     }
 }
