@@ -44,8 +44,8 @@ internal static class StoreNode
             .AddSimpleConsole(line => line.SingleLine = true)
             .Services.Configure<ConsoleLoggerOptions>(console => console.LogToStandardErrorThreshold = LogLevel.Trace));
         var calls = new PeerCalls();
-        var raftTransport =
-            new UdpRaft(calls, addresses, index) { StopInSnapshot = stopsInSnapshot ? () => Tell("InSnapshot") : null };
+        Action? stop = stopsInSnapshot ? () => Tell("InSnapshot") : null;
+        var raftTransport = new UdpRaft(calls, addresses, index) { StopInSnapshot = stop };
         var configuration = new KahunaConfiguration { InterNodeGrpcScheme = GrpcServer.Scheme };
         var security = new RaftTransportSecurityOptions { RequireTls = false };
         var grpcLog = loggers.CreateLogger<GrpcInterNodeCommunication>();
@@ -65,13 +65,13 @@ internal static class StoreNode
             // gRPC uses the TCP port.
             Settings = isGrpc ? "actor-udp.path = udp\n" : "",
         };
+        var snapshotFolder = Path.Combine(folder, "snapshots");
         await using var host = await HostSystem.StartAsync(options, system =>
         {
             if (isGrpc)
                 calls.Open(system);
             else
-                raftTransport.Open(
-                    system, (RaftManager)node.Raft, Path.Combine(folder, "snapshots"), loggers.CreateLogger<IRaft>());
+                raftTransport.Open(system, (RaftManager)node.Raft, snapshotFolder, loggers.CreateLogger<IRaft>());
         });
         if (isGrpc)
             _ = await GrpcServer.StartAsync(address.Port, node, configuration);

@@ -43,9 +43,11 @@ internal static class Conclusion
                 : $"With gRPC: {count(control)}. {verdict}";
             Output.Line($"The store {problem}: {found}. {comparison}");
             foreach (var operation in examples(reports[0]).Take(5))
+            {
                 Output.Line(
                     $"  {operation.Key}: {(operation.IsWrite ? "the write" : "a read")} of "
                         + $"{operation.Value?.ToString(CultureInfo.InvariantCulture) ?? "nothing"} by client {operation.Client}");
+            }
             return isEngine;
         }
     }

@@ -52,7 +52,9 @@ internal sealed class Workload(StoreCluster cluster, StoreClient client)
         var latencies = Latencies.NewHistogram();
         foreach (var write in _history.Where(
             o => o is { IsWrite: true, EndedAt: not null } && o.StartedAt >= from && o.StartedAt < until))
+        {
             latencies.Record((long)Stopwatch.GetElapsedTime(write.StartedAt, write.EndedAt!.Value).TotalNanoseconds);
+        }
         return latencies;
     }
 
