@@ -79,7 +79,10 @@ public sealed class ConsensusSpec
         var address = b.Services.GetRequiredService<ConsensusTransport>().LocalAddress;
         engine.Transport.Replicas.Add(1, 2, address);
         engine.Transport.Send(new MessageHeader(1, 1, 2, TrafficClass.Heartbeat), [1]);
-        await Assert.ThrowsAsync<PeerUnavailableException>(() => engine.Transport.Udp.ConnectAsync(address));
+        var system = a.Services.GetRequiredService<ActorSystem>();
+        await Eventually.Holds(
+            () => NodeProblem.Of(system).Any(problem => problem.Text.Contains("rejected", StringComparison.Ordinal)),
+            () => string.Join(' ', NodeProblem.Of(system)));
 
         await a.StartAsync();
 
