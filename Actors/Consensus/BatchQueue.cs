@@ -129,8 +129,10 @@ internal sealed class BatchQueue
     private void CheckCaller()
     {
         if (_lock.IsHeldByCurrentThread)
+        {
             throw new InvalidOperationException(
                 $"{nameof(IMessageContent)}.{nameof(IMessageContent.Write)} must not send messages.");
+        }
     }
 
     private void Write<TContent>(in MessageHeader header, in TContent content, int size, int maximum)

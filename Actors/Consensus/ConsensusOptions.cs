@@ -49,10 +49,12 @@ public sealed record ConsensusOptions
     {
         var bytes = Encoding.UTF8.GetByteCount(SnapshotRecipient);
         if (Name.Length == 0 || bytes > RecipientName.MaximumNameBytes)
+        {
             throw Invalid(
                 nameof(Name),
                 $"'{Name}'",
                 $"1 to {RecipientName.MaximumNameBytes - (bytes - Encoding.UTF8.GetByteCount(Name))} bytes of UTF-8");
+        }
         if (MaximumSnapshots is < 1 or > 256)
             throw Invalid(nameof(MaximumSnapshots), $"{MaximumSnapshots}", "1 to 256");
     }

@@ -60,13 +60,17 @@ public sealed class ReplicaRegistry
         ArgumentNullException.ThrowIfNull(address);
         ArgumentOutOfRangeException.ThrowIfZero(replica);
         if (!address.CanBeDialed)
+        {
             throw new ArgumentException(
                 $"The address {address.HostAndPort} has no port; allowed are ports from 1 to 65535.", nameof(address));
+        }
         if (!_options.AcceptsAddress(address))
+        {
             throw new ArgumentException(
                 $"{nameof(ConsensusOptions)}.{nameof(ConsensusOptions.AcceptsAddress)} refuses the address "
                     + $"{address.HostAndPort}.",
                 nameof(address));
+        }
 
         // Several nodes on one machine can use such addresses, if their ports differ.
         if (AdvertisedAddress.IsAny(address) && address.Port == _core.Identity.Address.Port)

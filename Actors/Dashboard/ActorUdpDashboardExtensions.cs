@@ -29,8 +29,10 @@ public static class ActorUdpDashboardExtensions
         ArgumentNullException.ThrowIfNull(endpoints);
         var services = endpoints.ServiceProvider;
         if (system is null && services.GetService<IServiceProviderIsService>()?.IsService(typeof(ActorSystem)) == false)
+        {
             throw new InvalidOperationException(
                 "No actor system is registered. Call services.AddAkka(…), or MapActorUdp(pattern, system).");
+        }
         var application = services.GetRequiredService<IHostApplicationLifetime>();
         var status = new Lazy<NodeStatus>(() => new NodeStatus(system ?? services.GetRequiredService<ActorSystem>()));
         var history = new History(status, time);

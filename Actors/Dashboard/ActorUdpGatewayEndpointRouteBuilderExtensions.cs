@@ -32,8 +32,10 @@ public static class ActorUdpGatewayEndpointRouteBuilderExtensions
         ArgumentNullException.ThrowIfNull(endpoints);
         var services = endpoints.ServiceProvider;
         if (system is null && services.GetService<IServiceProviderIsService>()?.IsService(typeof(ActorSystem)) == false)
+        {
             throw new InvalidOperationException(
                 "No actor system is registered. Call services.AddAkka(…), or MapActorUdpGateway(pattern, system).");
+        }
         var application = services.GetRequiredService<IHostApplicationLifetime>();
         var gateway = new WebSocketGateway(
             () => system ?? services.GetRequiredService<ActorSystem>(), application.ApplicationStopping);

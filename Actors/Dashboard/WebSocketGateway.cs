@@ -19,14 +19,20 @@ internal sealed class WebSocketGateway(Func<ActorSystem> system, CancellationTok
         var remote = new IPEndPoint(address ?? IPAddress.Loopback, context.Connection.RemotePort).Serialize();
         var host = HostCounts.HostOf(remote);
         if (FindObjection(context, core) is var (status, text))
+        {
             await Refuse(context, status, text).ConfigureAwait(false);
+        }
         else if (!core.Streams.TryReserve(host))
+        {
             await Refuse(
                 context,
                 StatusCodes.Status429TooManyRequests,
                 "This node has too many connections, from this host or in total.\n").ConfigureAwait(false);
+        }
         else
+        {
             await Receive(context, core, remote, host).ConfigureAwait(false);
+        }
     }
 
     private (int Status, string Text)? FindObjection(HttpContext context, TransportCore core)

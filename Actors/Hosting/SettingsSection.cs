@@ -65,7 +65,9 @@ internal sealed class SettingsSection
             return new();
         if (File.Exists(Path.Combine(Settings.TlsCertificatePath, TlsOptions.CertificateFile))
             && !Settings.TlsUseThumbprintOverFile)
+        {
             return TlsOptions.FromFolder(Settings.TlsCertificatePath);
+        }
         const string Message = "must be a folder with tls.crt, tls.key and ca.crt. "
             + "For other certificates, call WithActorUdp(options => options.Tls = …).";
         var key = SettingKeys.Of(nameof(UdpSettings.TlsCertificatePath));

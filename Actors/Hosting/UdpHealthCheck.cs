@@ -24,9 +24,11 @@ internal sealed class UdpHealthCheck(bool needsRemoting = true) : IAkkaHealthChe
             return Check(context, transport.Core, connected.Select(peer => ($"{peer.Peer}", peer.UsesTcp ? "Tcp" : "Udp")));
         }
         if (NodeWiring.Of(system)?.Local.Core is not { } core)
+        {
             return new(
                 context.Registration.FailureStatus,
                 "This node doesn't use ActorUdp. Call WithActorUdp() after WithActorRefProvider().");
+        }
         return Check(context, core, RemotePeerStatus.Of(system).Select(peer => ($"{peer.Address}", $"{peer.Path}")));
     }
 

@@ -119,7 +119,9 @@ public sealed class MessagesSpec : IDisposable
             {
                 while (a.Transport.Send(new MessageHeader((ulong)shard, 1, 2, TrafficClass.Replication), new Number(i))
                     == MessageResult.QueueFull)
+                {
                     Thread.Yield();
+                }
             }
         })));
 

@@ -140,7 +140,8 @@ public sealed class SnapshotSpec : IDisposable
         await b.DisposeAsync();
         await using var restarted = new Engine(
             b.Transport.Udp.Core.Services.System,
-            new ConsensusOptions { SnapshotFolder = _target.Path }) { Accepts = _ => false };
+            new ConsensusOptions { SnapshotFolder = _target.Path })
+        { Accepts = _ => false };
 
         Assert.Equal(SnapshotStatus.Refused, (await sending).Status);
         Assert.Empty(restarted.Snapshots);

@@ -107,8 +107,10 @@ public sealed class AkkaOptionsSpec : IDisposable
             var outcome = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
             var observer = from.System.ActorOf(Props.Create(() => new Observer(outcome)));
             foreach (var node in (HostedNode[])[from, to])
+            {
                 node.System.EventStream.Subscribe(
                     node.System.ActorOf(Props.Create(() => new Observer(outcome))), typeof(LogEvent));
+            }
 
             // Akka's TCP transport ends a node that refuses another one, maybe before the observer gets the log.
             _ = from.System.WhenTerminated.ContinueWith(_ => outcome.TrySetResult("refused"), TaskScheduler.Default);

@@ -100,7 +100,9 @@ internal sealed class HostedNode : IAsyncDisposable
             var core = System.ActorSelection("/system/cluster/core/daemon");
             for (var attempt = 0; attempt < 100
                 && (await core.Ask<ActorIdentity>(new Identify(0), _timeout)).Subject is null; attempt++)
+            {
                 await Task.Delay(10);
+            }
         }
         await _host.StopAsync().WaitAsync(_timeout);
         _host.Dispose();

@@ -6,7 +6,7 @@ namespace ActorUdp.Consensus;
 
 /// <summary>
 /// The metadata of a snapshot's stream (docs/internals/wire.md). The content of the stream is that of the files, one after
-/// another. The metadata names a few plain files itself, which all releases understand. Otherwise, a <see cref="FileList"/>
+/// another. The metadata names a few simple files itself, which all releases understand. Otherwise, a <see cref="FileList"/>
 /// precedes the files. The format is frozen.
 /// </summary>
 internal static class SnapshotFormat

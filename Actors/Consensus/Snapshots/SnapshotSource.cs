@@ -19,21 +19,21 @@ internal sealed class SnapshotSource
     public bool IsPublic { get; private set; } = true;
 
     /// <summary>
-    /// The files get their plain names. If two have the same, all get their paths below the folder that contains them all.
+    /// The files get their bare names. If two have the same, all get their paths below the folder that contains them all.
     /// </summary>
     /// <exception cref="IOException">A file doesn't exist.</exception>
     public static SnapshotSource OfFiles(string[] paths, CancellationToken cancellationToken)
     {
         var source = new SnapshotSource();
-        var arePlain = paths.DistinctBy(Path.GetFileName).Count() == paths.Length;
-        var rootLength = arePlain ? 0 : CommonFolderLength(paths);
+        var areBare = paths.DistinctBy(Path.GetFileName).Count() == paths.Length;
+        var rootLength = areBare ? 0 : CommonFolderLength(paths);
         foreach (var path in paths.Take(FileList.MaximumFiles + 1))
         {
             cancellationToken.ThrowIfCancellationRequested();
             source.AddFile(
-                path, arePlain ? Path.GetFileName(path) : path[rootLength..].Replace(Path.DirectorySeparatorChar, '/'));
+                path, areBare ? Path.GetFileName(path) : path[rootLength..].Replace(Path.DirectorySeparatorChar, '/'));
         }
-        if (!arePlain && source.IsPublic)
+        if (!areBare && source.IsPublic)
             source.IsPublic = SubfoldersOf(paths, rootLength).All(folder => Readers.IsPublic(new DirectoryInfo(folder)));
         return source;
     }

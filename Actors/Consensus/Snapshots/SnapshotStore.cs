@@ -64,8 +64,10 @@ internal sealed class SnapshotStore : StreamStore
             if (earlier == turn)
                 break;
             if (earlier.Snapshot.IsNewerThan(metadata.Snapshot))
+            {
                 throw new StreamRefusedException(
                     StreamRefusal.Cancelled, $"the newer snapshot {earlier.Snapshot.Index} is being received");
+            }
 
             // The engine may still be processing the older snapshot. Two at the same time could end in the wrong order.
             Cancel(earlier.Offer);

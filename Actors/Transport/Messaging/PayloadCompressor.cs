@@ -63,10 +63,14 @@ internal sealed class PayloadCompressor
         }
         ArrayPool<byte>.Shared.Return(buffer);
         if (_allowedFailures > 0)
+        {
             _allowedFailures--;
+        }
         else
+        {
             _pause = _lastPause = Math.Clamp(
                 2 * _lastPause, 2, payload.Length < SmallLength ? MaximumPauseOfSmall : MaximumPause);
+        }
         return default;
     }
 }

@@ -13,8 +13,10 @@ internal static class RecipientName
         ArgumentException.ThrowIfNullOrEmpty(name);
         var bytes = Encoding.UTF8.GetByteCount(name);
         if (bytes > MaximumNameBytes)
+        {
             throw new ArgumentException(
                 $"The recipient name '{name[..32]}…' takes {bytes} bytes of UTF-8; allowed are 1 to {MaximumNameBytes}.",
                 nameof(name));
+        }
     }
 }

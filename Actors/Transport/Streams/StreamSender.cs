@@ -41,8 +41,10 @@ internal sealed class StreamSender
         Check("name", Encoding.UTF8.GetByteCount(name), 1, StreamFrame.MaximumName);
         Check("metadata", options.Metadata.Length, 0, StreamFrame.MaximumMetadata);
         if (options.GiveUpTimeout is { } timeout && (timeout <= TimeSpan.Zero || timeout > _longestTimeout))
+        {
             throw new ArgumentException(
                 $"The {nameof(StreamOptions.GiveUpTimeout)} of the stream is {timeout}; allowed is up to {_longestTimeout}.");
+        }
         var id = NewId();
         using var hold = new LinkHold();
         var channel =

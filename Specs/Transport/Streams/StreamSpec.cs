@@ -231,7 +231,8 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
             "name",
             new GeneratedContent(Length),
             Reporting(
-                stored => _ = stored > Length / 2 && middle.TrySetResult()) with { RateLimit = new StreamRateLimit(100 * MiB) });
+                stored => _ = stored > Length / 2 && middle.TrySetResult()) with
+            { RateLimit = new StreamRateLimit(100 * MiB) });
 
         await middle.Task;
         await _receiver.DisposeAsync();
@@ -257,7 +258,8 @@ public abstract class StreamSpec(bool isUnix) : IAsyncLifetime
             "name",
             new FileInfo(file),
             Reporting(
-                stored => _ = stored > Length / 2 && middle.TrySetResult()) with { RateLimit = new StreamRateLimit(10 * MiB) });
+                stored => _ = stored > Length / 2 && middle.TrySetResult()) with
+            { RateLimit = new StreamRateLimit(10 * MiB) });
         await middle.Task;
         await _sender.DisposeAsync();
         _sender = Node.Start("sender", isUnix, Settings);

@@ -10,9 +10,11 @@ internal readonly partial record struct DiskSpace(long Size, long Free)
     {
         // There, DriveInfo only takes a drive's letter, but a folder may lead to another disk.
         if (OperatingSystem.IsWindows())
+        {
             return GetDiskFreeSpaceExW(Path.TrimEndingDirectorySeparator(folder) + '\\', out var free, out var size, out _)
                 ? new(size, free)
                 : null;
+        }
         try
         {
             var drive = new DriveInfo(folder);

@@ -43,8 +43,10 @@ internal static partial class DiskSync
         }
         var error = FlushOnUnix(file);
         if (IsUnsupported(error))
+        {
             throw new IOException(
                 "The file system can't flush files, so it can't confirm a transfer. Use a folder on another one.", error);
+        }
         ThrowIfFailed(error);
     }
 
@@ -142,8 +144,10 @@ internal static partial class DiskSync
     internal static void ThrowIfFailed(int error)
     {
         if (error != 0)
+        {
             throw new IOException(
                 $"The system hasn't confirmed that data is on the disk: {Marshal.GetPInvokeErrorMessage(error)}", error);
+        }
     }
 
     private static int FlushOnUnix(SafeFileHandle file)

@@ -28,9 +28,11 @@ internal static partial class FileName
         if (name is "." or "..")
             return $"'{name}' is a folder";
         if (name.AsSpan().IndexOfAny('/', '\\') is >= 0 and int at)
+        {
             return at == 0
                 ? "the name is an absolute path; only a plain name is taken"
                 : "the name contains a path; only a plain name is taken";
+        }
         if (name.Any(char.IsControl))
             return "the name contains control characters";
         if (name.Contains('\uFFFD') || !HasOnlyWholeCharacters(name))
