@@ -14,6 +14,14 @@ namespace ActorUdp.Consensus;
 /// throws <see cref="OperationCanceledException"/> if that is cancelled. An invalid argument causes an
 /// <see cref="ArgumentException"/>.
 /// </remarks>
+/// <example>
+/// <code>
+/// await using var transport = new ConsensusTransport(system, engine);
+/// transport.Replicas.Add(shard: 7, replica: 2, new PeerAddress("10.0.0.8", 9000));
+/// if (await transport.WaitUntilReachableAsync(shard: 7, replica: 2, cancellationToken))
+///     transport.Send(new MessageHeader(Shard: 7, From: 1, To: 2, TrafficClass.Heartbeat), "term 5"u8);
+/// </code>
+/// </example>
 public sealed class ConsensusTransport : IAsyncDisposable
 {
     private static int _created;

@@ -5,6 +5,16 @@ namespace ActorUdp.Consensus;
 /// <summary>
 /// Messages that arrived together from one peer. They refer to the receive buffer, so they are valid until the handler returns.
 /// </summary>
+/// <example>
+/// <code>
+/// void OnMessages(in MessageBatch batch)
+/// {
+///     // The payloads must be copied, because another thread reads them later.
+///     foreach (ReplicaMessage message in batch)
+///         inbox.Writer.TryWrite(message.Payload.ToArray());
+/// }
+/// </code>
+/// </example>
 public readonly ref struct MessageBatch
 {
     private readonly ReadOnlySpan<byte> _records;

@@ -10,6 +10,15 @@ namespace Akka.Hosting;
 /// <remarks>
 /// <c>params</c> prevents that calls are ambiguous in programs that import <c>ActorUdp.Hosting</c>, too.
 /// </remarks>
+/// <example>
+/// <code>
+/// var builder = Host.CreateApplicationBuilder(args);
+/// builder.Services.AddAkka("shop", akka => akka
+///     .WithRemoting("10.0.0.7", 9000)
+///     .WithClustering()
+///     .WithActorUdp());
+/// </code>
+/// </example>
 public static class ActorUdpConfigurationBuilderExtensions
 {
     /// <summary>

@@ -8,6 +8,13 @@ using Microsoft.Extensions.Hosting;
 namespace Microsoft.Extensions.DependencyInjection;
 
 /// <summary>Runs a consensus engine in a .NET host.</summary>
+/// <example>
+/// <code>
+/// var builder = Host.CreateApplicationBuilder(args);
+/// builder.Services.AddConsensus&lt;OrdersEngine>(new ConsensusOptions { SnapshotFolder = "snapshots" });
+/// builder.Build().Run();
+/// </code>
+/// </example>
 public static class ConsensusServiceCollectionExtensions
 {
     /// <summary>

@@ -11,6 +11,14 @@ namespace ActorUdp;
 /// A channel to a named recipient at a peer. Each send returns whether the message was accepted. Messages of one channel arrive
 /// in the order in which they were accepted, except on unreliable channels. Thread-safe.
 /// </summary>
+/// <example>
+/// <code>
+/// PeerChannel orders = UdpTransport.Get(system).Open("10.0.0.7:9000", ChannelKind.Ordinary, "orders");
+/// SendResult result = await orders.SendAsync("one apple"u8.ToArray(), cancellationToken);
+/// if (result != SendResult.Accepted)
+///     Console.WriteLine($"The order was refused: {result}");
+/// </code>
+/// </example>
 public sealed class PeerChannel
 {
     private readonly NodeServices _services;

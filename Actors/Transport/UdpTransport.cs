@@ -13,6 +13,15 @@ namespace ActorUdp;
 /// The UDP transport of an actor system. One port serves any number of peers. The section <c>actor-udp</c> of the system's
 /// configuration overrides the defaults of <c>akka.hocon</c>. Thread-safe.
 /// </summary>
+/// <example>
+/// <code>
+/// UdpTransport transport = UdpTransport.Get(system);
+///
+/// // Other nodes can now send to the name "echo".
+/// transport.Register("echo", (in ReceivedPayload message) => message.ReplyTo?.TrySend(message.Payload));
+/// Console.WriteLine($"Listening at {await transport.Bound}");
+/// </code>
+/// </example>
 public sealed class UdpTransport : IExtension
 {
     /// <summary>

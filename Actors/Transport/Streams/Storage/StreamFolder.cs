@@ -8,6 +8,18 @@ namespace ActorUdp;
 /// replaced. Incomplete ones are hidden, and kept so that their senders can continue after a restart. Other accounts can only
 /// read a file if it is <see cref="StreamOffer.IsPublic">public</see>. Thread-safe.
 /// </summary>
+/// <example>
+/// <code>
+/// // At the receiving node:
+/// UdpTransport.Get(system).ReceiveStreams(new StreamFolder("inbox"));
+///
+/// // At the sending node:
+/// var peer = new PeerAddress("10.0.0.7", 9000);
+/// StreamResult result = await UdpTransport.Get(system).SendStreamAsync(peer, "photos.zip", new FileInfo("photos.zip"));
+/// if (result.Status != StreamStatus.Stored)
+///     Console.WriteLine(result.Text);
+/// </code>
+/// </example>
 public sealed class StreamFolder : StreamStore
 {
     private static readonly TimeSpan _keepIncomplete = TimeSpan.FromDays(7);
@@ -56,8 +68,10 @@ public sealed class StreamFolder : StreamStore
         Parts.RemoveUseless();
         var path = System.IO.Path.Combine(Path, offer.Name);
         if (Parts.IsDiscarded(path))
+        {
             throw new StreamRefusedException(
                 StreamRefusal.StorageFailed, "the receiver has a file with this name whose flush has failed; remove it");
+        }
         if (Parts.IsStored(offer.Name))
         {
             Parts.RemoveAllOf(offer.Name);
