@@ -34,7 +34,9 @@ internal sealed class Strangers(TimeSpan patience) : IAsyncDisposable
             var ssl = folder is null || !address.Protocol.Contains("ssl", StringComparison.Ordinal)
                 ? ""
                 : $$"""
-                    akka.remote.dot-netty.tcp { enable-ssl = on, ssl { certificate.path = "{{folder}}", suppress-validation = on } }
+                    akka.remote.dot-netty.tcp {
+                      enable-ssl = on, ssl { certificate.path = "{{folder}}", suppress-validation = on }
+                    }
 
                     """;
             var mode = folder is null ? "" : $"actor-udp.tls {{ mode = require, certificate.path = \"{folder}\" }}\n";

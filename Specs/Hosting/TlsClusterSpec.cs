@@ -202,7 +202,10 @@ public sealed class TlsClusterSpec : IDisposable
                 """
                 akka.remote {
                   enabled-transports = ["akka.remote.actor-udp"]
-                  actor-udp { transport-class = "ActorUdp.Remote.UdpAddressTransport, ActorUdp.Remote", hostname = "127.0.0.1", port = 0 }
+                  actor-udp {
+                    transport-class = "ActorUdp.Remote.UdpAddressTransport, ActorUdp.Remote"
+                    hostname = "127.0.0.1", port = 0
+                  }
                 }
                 """,
                 HoconAddMode.Prepend));
