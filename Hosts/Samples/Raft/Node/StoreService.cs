@@ -8,6 +8,9 @@ namespace ActorUdp.Samples.Raft.Node;
 /// </summary>
 internal static class StoreService
 {
+    public const string Set = "set";
+    public const string Get = "get";
+
     private static readonly AsyncLocal<bool> _isForwarded = new();
 
     /// <summary>
@@ -16,23 +19,39 @@ internal static class StoreService
     /// </summary>
     public static bool IsForwarded => _isForwarded.Value;
 
+    /// <summary>Returns the name of the service for requests that other nodes pass on.</summary>
+    public static string Forwarded(string service) => "forwarded-" + service;
+
     public static void Start(PeerCalls calls, IKahuna store)
     {
-        calls.Answer<SetRequest, SetAnswer>(async request =>
+        calls.Answer(Set, request => SetAsync(store, request));
+        calls.Answer(Get, request => GetAsync(store, request));
+        calls.Answer(Forwarded(Set), request =>
         {
-            _isForwarded.Value = request.IsForwarded;
-            var (type, revision, time) = await store.LocateAndTrySetKeyValue(
-                request.Transaction, request.Key, request.Value, request.CompareValue, request.CompareRevision, request.Flags,
-                request.ExpiresMs, request.Durability, CancellationToken.None, request.Generation);
-            return new(type, revision, time);
+            _isForwarded.Value = true;
+            return SetAsync(store, request);
         });
-        calls.Answer<GetRequest, GetAnswer>(async request =>
+        calls.Answer(Forwarded(Get), request =>
         {
-            _isForwarded.Value = request.IsForwarded;
-            var (type, entry) = await store.LocateAndTryGetValue(
-                request.Transaction, request.Key, request.Revision, request.ReadTimestamp, request.Durability,
-                CancellationToken.None, readMode: request.Mode);
-            return new(type, entry);
+            _isForwarded.Value = true;
+            return GetAsync(store, request);
         });
+    }
+
+    private static async Task<byte[]> SetAsync(IKahuna store, byte[] message)
+    {
+        var request = StoreMessages.ReadSetRequest(message);
+        return StoreMessages.Write(await store.LocateAndTrySetKeyValue(
+            request.Transaction, request.Key, request.Value, request.CompareValue,
+            request.CompareRevision, request.Flags, request.ExpiresMs,
+            request.Durability, CancellationToken.None, request.Generation));
+    }
+
+    private static async Task<byte[]> GetAsync(IKahuna store, byte[] message)
+    {
+        var request = StoreMessages.ReadGetRequest(message);
+        return StoreMessages.Write(await store.LocateAndTryGetValue(
+            request.Transaction, request.Key, request.Revision, request.ReadTimestamp, request.Durability, CancellationToken.None,
+            readMode: request.Mode));
     }
 }

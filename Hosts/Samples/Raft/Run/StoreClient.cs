@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using ActorUdp.Cli.Node;
+using ActorUdp.Samples.Raft.Node;
 using ActorUdp.Samples.Raft.Transport;
 using Kahuna.Shared.KeyValue;
 
@@ -26,17 +28,23 @@ internal sealed class StoreClient : IAsyncDisposable
     /// <returns>Whether the write was confirmed. Otherwise it may have happened, or may still happen.</returns>
     public async Task<bool> WriteAsync(string replica, string key, long value, TimeSpan limit)
     {
-        var request = new SetRequest(IsForwarded: false) { Key = key, Value = BitConverter.GetBytes(value) };
-        return await CallAsync<SetAnswer>(replica, request, limit) is { Type: KeyValueResponseType.Set };
+        var bytes = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(bytes, value);
+        var answer = await CallAsync(
+            replica, StoreService.Set, StoreMessages.Write(new SetRequest { Key = key, Value = bytes }), limit);
+        return answer is not null && StoreMessages.ReadSetAnswer(answer).Type == KeyValueResponseType.Set;
     }
 
     /// <returns>Whether there was an answer, and the value. The value is null if the key doesn't exist.</returns>
     public async Task<(bool IsAnswered, long? Value)> ReadAsync(string replica, string key, TimeSpan limit)
     {
-        var answer = await CallAsync<GetAnswer>(replica, new GetRequest(IsForwarded: false) { Key = key }, limit);
-        return answer?.Type switch
+        var answer = await CallAsync(replica, StoreService.Get, StoreMessages.Write(new GetRequest { Key = key }), limit);
+        if (answer is null)
+            return (false, null);
+        (var type, var entry) = StoreMessages.ReadGetAnswer(answer);
+        return type switch
         {
-            KeyValueResponseType.Get => (true, BitConverter.ToInt64(answer.Entry!.Value)),
+            KeyValueResponseType.Get => (true, BinaryPrimitives.ReadInt64LittleEndian(entry!.Value)),
             KeyValueResponseType.DoesNotExist => (true, null),
             _ => (false, null),
         };
@@ -44,16 +52,16 @@ internal sealed class StoreClient : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _host.DisposeAsync();
 
-    private async Task<TAnswer?> CallAsync<TAnswer>(string replica, object request, TimeSpan limit)
+    private async Task<byte[]?> CallAsync(string replica, string service, byte[] request, TimeSpan limit)
     {
         using var cancelled = new CancellationTokenSource(limit);
         try
         {
-            return await _calls.CallAsync<TAnswer>(replica, ChannelKind.Ordinary, request, cancelled.Token);
+            return await _calls.CallAsync(replica, ChannelKind.Ordinary, service, request, cancelled.Token);
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {
-            return default;
+            return null;
         }
     }
 }

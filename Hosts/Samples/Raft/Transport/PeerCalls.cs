@@ -1,12 +1,12 @@
+using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Text;
-using System.Text.Json;
 using ActorUdp.Cli.Node;
 using Akka.Actor;
 
 namespace ActorUdp.Samples.Raft.Transport;
 
-/// <summary>Sends requests to other nodes, and answers theirs, as JSON. Each type of request is a service. Thread-safe.</summary>
+/// <summary>Sends requests to services of other nodes, and answers theirs. Thread-safe.</summary>
 internal sealed class PeerCalls
 {
     private const string AnswerService = "answers";
@@ -18,14 +18,14 @@ internal sealed class PeerCalls
     private UdpTransport? _transport;
     private long _lastCall;
 
-    /// <summary>Answers the requests of a type, several at a time. Call it before <see cref="Open"/>.</summary>
-    public void Answer<TRequest, TAnswer>(Func<TRequest, Task<TAnswer>> handler) =>
-        _services.Add(typeof(TRequest).Name, (in ReceivedPayload message) =>
+    /// <summary>Answers the requests to a service, several at a time. Call it before <see cref="Open"/>.</summary>
+    public void Answer(string service, Func<byte[], Task<byte[]>> handler) =>
+        _services.Add(service, (in ReceivedPayload message) =>
         {
             var number = message.Payload[..NumberLength].ToArray();
-            var request = JsonSerializer.Deserialize<TRequest>(message.Payload[NumberLength..])!;
+            var request = message.Payload[NumberLength..].ToArray();
             var answers = message.ReplyTo!;
-            _ = Task.Run(() => AnswerAsync(number, answers, () => handler(request)));
+            _ = Task.Run(() => AnswerAsync(number, request, answers, handler));
         });
 
     /// <summary>
@@ -43,19 +43,22 @@ internal sealed class PeerCalls
     /// <summary>Sends a request and waits for the answer.</summary>
     /// <exception cref="IOException">The peer can't be reached, or the request failed there.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled before the answer came.</exception>
-    public async Task<TAnswer> CallAsync<TAnswer>(string peer, ChannelKind kind, object request, CancellationToken token)
+    public async Task<byte[]> CallAsync(
+        string peer, ChannelKind kind, string service, byte[] request, CancellationToken cancellationToken)
     {
         var number = Interlocked.Increment(ref _lastCall);
         var answer = new TaskCompletionSource<byte[]>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var channel = ChannelTo(peer, kind, request.GetType().Name);
+        var channel = ChannelTo(peer, kind, service);
         _calls[number] = (channel.Peer, answer);
         try
         {
-            byte[] message = [.. BitConverter.GetBytes(number), .. JsonSerializer.SerializeToUtf8Bytes(request)];
-            var result = await channel.SendOwnedAsync(message, token);
+            var message = new byte[NumberLength + request.Length];
+            BinaryPrimitives.WriteInt64LittleEndian(message, number);
+            request.CopyTo(message, NumberLength);
+            var result = await channel.SendOwnedAsync(message, cancellationToken);
             if (result != SendResult.Accepted)
                 throw new IOException($"a request to {peer} was not sent: {result}");
-            return JsonSerializer.Deserialize<TAnswer>(await answer.Task.WaitAsync(token))!;
+            return await answer.Task.WaitAsync(cancellationToken);
         }
         finally
         {
@@ -63,13 +66,16 @@ internal sealed class PeerCalls
         }
     }
 
-    /// <summary>An answer has the number of its request, a byte that is 1 after a failure, and the result or the error.</summary>
-    private static async Task AnswerAsync<TAnswer>(byte[] number, PeerChannel answers, Func<Task<TAnswer>> handler)
+    /// <summary>
+    /// Sends an answer. It contains the number of the request, a byte that is 1 if the request failed, and the result or the
+    /// error.
+    /// </summary>
+    private static async Task AnswerAsync(byte[] number, byte[] request, PeerChannel answers, Func<byte[], Task<byte[]>> handler)
     {
         byte[] answer;
         try
         {
-            answer = [.. number, 0, .. JsonSerializer.SerializeToUtf8Bytes(await handler())];
+            answer = [.. number, 0, .. await handler(request)];
         }
         catch (Exception e)
         {
@@ -83,7 +89,7 @@ internal sealed class PeerCalls
 
     private void OnAnswer(in ReceivedPayload message)
     {
-        if (!_calls.TryGetValue(BitConverter.ToInt64(message.Payload), out var call))
+        if (!_calls.TryGetValue(BinaryPrimitives.ReadInt64LittleEndian(message.Payload), out var call))
             return;
         var result = message.Payload[(NumberLength + 1)..];
         if (message.Payload[NumberLength] == 0)

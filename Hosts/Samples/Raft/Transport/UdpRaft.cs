@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Threading.Channels;
 using ActorUdp.Consensus;
 using ActorUdp.Samples.Raft.Node;
@@ -42,14 +43,14 @@ internal sealed class UdpRaft(PeerCalls calls, string[] nodes, int self) : IComm
         // The engine's own service takes the messages, because some of its handlers aren't public.
         var stream = new LocalStream(_received.Reader);
         _ = new RaftService(raft, logger).BatchRequests(stream, stream, LocalCall.Context);
-        calls.Answer<HandshakeRequest, HandshakeResponse>(async request =>
+        Answer<HandshakeRequest, HandshakeResponse>(async request =>
         {
             await raft.Handshake(request);
             return new(raft.GetLocalNodeId(), raft.WalAdapter.GetMaxLog(request.Partition), raft.GetLocalEndpoint());
         });
-        calls.Answer<Gossip.PingRequest, Gossip.PingResponse>(request => Task.FromResult(raft.ReceivePing(request)));
-        calls.Answer<Gossip.PingReqRequest, Gossip.PingReqResponse>(request => raft.ReceivePingReq(request));
-        calls.Answer<GetReadIndexRequest, GetReadIndexResponse>(request => raft.ReceiveGetReadIndex(request).AsTask());
+        Answer<Gossip.PingRequest, Gossip.PingResponse>(request => Task.FromResult(raft.ReceivePing(request)));
+        Answer<Gossip.PingReqRequest, Gossip.PingReqResponse>(request => raft.ReceivePingReq(request));
+        Answer<GetReadIndexRequest, GetReadIndexResponse>(request => raft.ReceiveGetReadIndex(request).AsTask());
         calls.Open(system);
         _transport = new ConsensusTransport(system, this, new() { SnapshotFolder = snapshotFolder });
         foreach (var node in nodes.Where((_, i) => i != self))
@@ -157,13 +158,19 @@ internal sealed class UdpRaft(PeerCalls calls, string[] nodes, int self) : IComm
         limit.CancelAfter(timeout);
         try
         {
-            return await calls.CallAsync<TAnswer>(node.Endpoint, ChannelKind.Control, request, limit.Token);
+            var bytes = JsonSerializer.SerializeToUtf8Bytes(request);
+            var answer = await calls.CallAsync(node.Endpoint, ChannelKind.Control, request.GetType().Name, bytes, limit.Token);
+            return JsonSerializer.Deserialize<TAnswer>(answer)!;
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {
             return unreachable;
         }
     }
+
+    private void Answer<TRequest, TAnswer>(Func<TRequest, Task<TAnswer>> handler) =>
+        calls.Answer(typeof(TRequest).Name, async request =>
+            JsonSerializer.SerializeToUtf8Bytes(await handler(JsonSerializer.Deserialize<TRequest>(request)!)));
 
     /// <summary>The received messages, as the engine's service reads them from gRPC. Its answers are empty.</summary>
     private sealed class LocalStream(ChannelReader<GrpcBatchRequestsRequest> messages)

@@ -24,7 +24,7 @@ internal class UdpStore : DispatchProxy
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => (targetMethod!.Name, args) switch
     {
-        (nameof(IInterNodeCommunication.TrySetKeyValue), { } a) => SetAsync((string)a[0]!, new SetRequest(IsForwarded: true)
+        (nameof(IInterNodeCommunication.TrySetKeyValue), { } a) => SetAsync((string)a[0]!, new SetRequest
         {
             Transaction = (HLCTimestamp)a[1]!,
             Key = (string)a[2]!,
@@ -36,7 +36,7 @@ internal class UdpStore : DispatchProxy
             Durability = (KeyValueDurability)a[8]!,
             Generation = (long)a[9]!,
         }, (CancellationToken)a[10]!),
-        (nameof(IInterNodeCommunication.TryGetValue), { } a) => GetAsync((string)a[0]!, new GetRequest(IsForwarded: true)
+        (nameof(IInterNodeCommunication.TryGetValue), { } a) => GetAsync((string)a[0]!, new GetRequest
         {
             Transaction = (HLCTimestamp)a[1]!,
             Key = (string)a[2]!,
@@ -53,8 +53,9 @@ internal class UdpStore : DispatchProxy
     {
         if (StoreService.IsForwarded)
             return (KeyValueResponseType.MustRetry, 0, default);
-        var answer = await _calls.CallAsync<SetAnswer>(node, ChannelKind.Ordinary, request, cancellationToken);
-        return (answer.Type, answer.Revision, answer.Time);
+        return StoreMessages.ReadSetAnswer(await _calls.CallAsync(
+            node, ChannelKind.Ordinary, StoreService.Forwarded(StoreService.Set),
+            StoreMessages.Write(request), cancellationToken));
     }
 
     private async Task<(KeyValueResponseType Type, ReadOnlyKeyValueEntry? Entry)> GetAsync(
@@ -62,7 +63,8 @@ internal class UdpStore : DispatchProxy
     {
         if (StoreService.IsForwarded)
             return (KeyValueResponseType.MustRetry, null);
-        var answer = await _calls.CallAsync<GetAnswer>(node, ChannelKind.Ordinary, request, cancellationToken);
-        return (answer.Type, answer.Entry);
+        return StoreMessages.ReadGetAnswer(await _calls.CallAsync(
+            node, ChannelKind.Ordinary, StoreService.Forwarded(StoreService.Get),
+            StoreMessages.Write(request), cancellationToken));
     }
 }
