@@ -6,14 +6,22 @@ using ActorUdp.Messaging;
 namespace ActorUdp.Consensus;
 
 /// <summary>
-/// Carries the messages between the replicas of a consensus engine, such as Raft. It uses the <see cref="UdpTransport"/> of an actor
-/// system. Thread-safe.
+/// Carries the messages between the replicas of a consensus engine, such as Raft. It uses the <see cref="UdpTransport"/> of an
+/// actor system. Thread-safe.
 /// </summary>
 /// <remarks>
 /// All calls follow one convention. What the network, a peer or a disk causes is a result. A call that waits takes a token, and
 /// throws <see cref="OperationCanceledException"/> if that is cancelled. An invalid argument causes an
 /// <see cref="ArgumentException"/>.
 /// </remarks>
+/// <example>
+/// <code>
+/// await using var transport = new ConsensusTransport(system, engine);
+/// transport.Replicas.Add(shard: 7, replica: 2, new PeerAddress("10.0.0.8", 9000));
+/// if (await transport.WaitUntilReachableAsync(shard: 7, replica: 2, cancellationToken))
+///     transport.Send(new MessageHeader(Shard: 7, From: 1, To: 2, TrafficClass.Heartbeat), "term 5"u8);
+/// </code>
+/// </example>
 public sealed class ConsensusTransport : IAsyncDisposable
 {
     private static int _created;
@@ -22,6 +30,9 @@ public sealed class ConsensusTransport : IAsyncDisposable
     private readonly ConsensusOptions _options;
     private readonly ConsensusCounters _counters;
     private readonly SnapshotSends _snapshots;
+
+    // Null if the engine exists before the transport.
+    private readonly EarlyMessages? _early;
 
     // Null until Start.
     private IConsensusHandler? _handler;
@@ -38,37 +49,41 @@ public sealed class ConsensusTransport : IAsyncDisposable
     /// <exception cref="BindException">The UDP port can't be bound.</exception>
     /// <exception cref="ArgumentException">An option has a value that is not allowed.</exception>
     public ConsensusTransport(ActorSystem system, IConsensusHandler handler, ConsensusOptions? options = null)
-        : this(system, options ?? new()) => Start(handler);
+        : this(system, options ?? new(), early: null) => Start(handler);
 
     /// <summary>
-    /// For an engine that needs the transport in its constructor. It receives nothing until <see cref="Start"/>.
+    /// For an engine that needs the transport in its constructor. Until <see cref="Start"/>, its messages wait in
+    /// <paramref name="early"/>, which must be a setup of the actor system.
     /// </summary>
-    internal ConsensusTransport(ActorSystem system, ConsensusOptions options)
+    internal ConsensusTransport(ActorSystem system, ConsensusOptions options, EarlyMessages? early)
     {
         ArgumentNullException.ThrowIfNull(system);
         options.Validate();
         _options = options;
+        _early = early;
         Udp = UdpTransport.Get(system);
         _ = Udp.LocalAddress; // throws if the port can't be bound
         _core = Udp.Core;
-        if (_core.Recipients.Find(Encoding.UTF8.GetBytes(_options.Name)) is not null)
+        if (early is null && _core.Recipients.Find(Encoding.UTF8.GetBytes(_options.Name)) is not null)
         {
             throw new ArgumentException(
-                $"{nameof(ConsensusOptions)}.{nameof(ConsensusOptions.Name)} is '{_options.Name}', which this actor system already uses; dispose the earlier transport first, or choose another name.",
+                $"{nameof(ConsensusOptions)}.{nameof(ConsensusOptions.Name)} is '{_options.Name}', "
+                    + "which this actor system already uses; dispose the earlier transport first, or choose another name.",
                 nameof(options));
         }
         Replicas = new ReplicaRegistry(_core, _options);
         _snapshots = new SnapshotSends(Udp, Replicas, _options);
         _counters = Udp.Counters.Consensus;
         _counters.Refusals.Name(Enum.GetNames<MessageResult>().Except([nameof(MessageResult.Accepted)]));
+        _core.Services.Replicas.Add(Replicas.Missing);
     }
 
     /// <summary>The transport of the actor system.</summary>
     public UdpTransport Udp { get; }
 
     /// <summary>
-    /// The address that this node advertises to its peers. With <c>hostname = "0.0.0.0"</c> or <c>"::"</c>, it only works on this machine, and the
-    /// log says so. Set <c>actor-udp.public-hostname</c> then.
+    /// The address that this node advertises to its peers. With <c>hostname = "0.0.0.0"</c> or <c>"::"</c>, it only works on this
+    /// machine, and the log says so. Set <c>actor-udp.public-hostname</c> then.
     /// </summary>
     public PeerAddress LocalAddress
     {
@@ -152,8 +167,8 @@ public sealed class ConsensusTransport : IAsyncDisposable
     }
 
     /// <summary>
-    /// Queues copies of several messages, which costs less than one <see cref="Send(in MessageHeader, ReadOnlySpan{byte})"/> for each if
-    /// messages to one node follow each other. Never blocks.
+    /// Queues copies of several messages, which costs less than one <see cref="Send(in MessageHeader, ReadOnlySpan{byte})"/> for
+    /// each if messages to one node follow each other. Never blocks.
     /// </summary>
     /// <param name="messages">The messages. They may go to different nodes and have different classes.</param>
     /// <returns>
@@ -176,14 +191,15 @@ public sealed class ConsensusTransport : IAsyncDisposable
     }
 
     /// <summary>
-    /// Sends a snapshot that consists of files, and waits until the receiving engine has processed it. A newer snapshot for the same replica
-    /// replaces it. If a process ends meanwhile, a later call with the unchanged files continues where this one ended. The
-    /// snapshot waits for a slot (<see cref="ConsensusOptions.MaximumSnapshots"/>), and follows its replica to a new address.
+    /// Sends a snapshot that consists of files, and waits until the receiving engine has processed it. A newer snapshot for the
+    /// same replica replaces it. If a process ends meanwhile, a later call with the unchanged files continues where this one
+    /// ended. The snapshot waits for a slot (<see cref="ConsensusOptions.MaximumSnapshots"/>), and follows its replica to a new
+    /// address.
     /// </summary>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="files">
-    /// The files, up to 250,000. They must not change until the task completes. The receiver gets them in one folder. If two have the
-    /// same name, all keep their subfolders.
+    /// The files, up to 250,000. They must not change until the task completes. The receiver gets them in one folder. If two have
+    /// the same name, all keep their subfolders.
     /// </param>
     /// <param name="progress">Receives the number of bytes that the receiver has stored. Must not block.</param>
     /// <param name="cancellationToken">Cancels the snapshot at both nodes.</param>
@@ -191,7 +207,8 @@ public sealed class ConsensusTransport : IAsyncDisposable
     /// <exception cref="ArgumentException">There are no files, or too much data.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<SnapshotResult> SendSnapshotAsync(
-        Snapshot snapshot, IReadOnlyList<FileInfo> files, IProgress<long>? progress = null, CancellationToken cancellationToken = default)
+        Snapshot snapshot, IReadOnlyList<FileInfo> files,
+        IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
         SnapshotFormat.Check(snapshot);
         ArgumentNullException.ThrowIfNull(files);
@@ -216,18 +233,21 @@ public sealed class ConsensusTransport : IAsyncDisposable
     }
 
     /// <summary>
-    /// Sends a snapshot that is produced meanwhile, and waits until the receiving engine has processed it. The receiver gets a single file. If
-    /// the snapshot fails, the enumerator is disposed, so that the producer doesn't wait.
+    /// Sends a snapshot that is produced meanwhile, and waits until the receiving engine has processed it. The receiver gets a
+    /// single file. If the snapshot fails, the enumerator is disposed, so that the producer doesn't wait.
     /// </summary>
     /// <param name="snapshot">The snapshot.</param>
-    /// <param name="content">The content in blocks of any length. Each must stay unchanged until the next one is requested.</param>
+    /// <param name="content">
+    /// The content in blocks of any length. Each must stay unchanged until the next one is requested.
+    /// </param>
     /// <param name="progress">Receives the number of bytes that the receiver has stored. Must not block.</param>
     /// <param name="cancellationToken">Cancels the snapshot at both nodes.</param>
     /// <returns>The only status of this snapshot. Failures don't cause exceptions.</returns>
     /// <exception cref="ArgumentException">There is too much data.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<SnapshotResult> SendSnapshotAsync(
-        Snapshot snapshot, IAsyncEnumerable<ReadOnlyMemory<byte>> content, IProgress<long>? progress = null, CancellationToken cancellationToken = default)
+        Snapshot snapshot, IAsyncEnumerable<ReadOnlyMemory<byte>> content,
+        IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
         SnapshotFormat.Check(snapshot);
         ArgumentNullException.ThrowIfNull(content);
@@ -236,8 +256,8 @@ public sealed class ConsensusTransport : IAsyncDisposable
 
     /// <summary>
     /// Sends the rest of a stream as a snapshot, and waits until the receiving engine has processed it. That reads it with
-    /// <see cref="ReceivedSnapshot.OpenRead"/>. Once reading has begun, only a seekable stream can follow its replica to a new
-    /// address.
+    /// <see cref="ReceivedSnapshot.OpenRead"/>. Only a seekable stream continues an earlier call with the same snapshot, and
+    /// follows its replica to a new address once reading has begun.
     /// </summary>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="content">The content. The caller disposes it after the task has completed.</param>
@@ -255,14 +275,15 @@ public sealed class ConsensusTransport : IAsyncDisposable
     }
 
     /// <summary>
-    /// The bytes of messages to a peer that are accepted and not yet acknowledged. Includes what others have queued on the same channels, such as snapshots.
+    /// The bytes of messages to a peer that are accepted and not yet acknowledged. Includes what others have queued on the same
+    /// channels, such as snapshots.
     /// </summary>
     /// <param name="peer">The peer.</param>
     public long QueuedBytes(PeerAddress peer) => Replicas.FindPeer(peer)?.Queued ?? 0;
 
     /// <summary>
-    /// Ends this transport, but not that of the actor system. Accepted messages are still sent, as far as the send queues of the channels
-    /// have room for them. Snapshots that are being sent end with <see cref="SnapshotStatus.Closed"/>.
+    /// Ends this transport, but not that of the actor system. Accepted messages are still sent, as far as the send queues of the
+    /// channels have room for them. Snapshots that are being sent end with <see cref="SnapshotStatus.Closed"/>.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
@@ -270,6 +291,8 @@ public sealed class ConsensusTransport : IAsyncDisposable
             return;
         Udp.Unregister(_options.Name);
         Udp.Unregister(_options.SnapshotRecipient);
+        _early?.HandOver(kept => DropEarly(kept.Link), (in message) => DropEarly(message.Link));
+        _core.Services.Replicas.Remove(Replicas.Missing);
         if (_watcher is not null)
             _core.Services.System.Stop(_watcher);
         _snapshots.Dispose();
@@ -292,6 +315,7 @@ public sealed class ConsensusTransport : IAsyncDisposable
         store.Cancel = offer => receiver.Cancel(offer, "a newer snapshot replaces it");
         var watcher = PeerWatcher.Props(Replicas, handler, () => services.Clock.Now);
         _watcher = services.System.SystemActorOf(watcher, $"actor-udp-replicas-{Interlocked.Increment(ref _created)}");
+        _early?.HandOver(DeliverEarly, OnBatch);
         _core.Recipients.Register(_options.Name, new Recipient(OnBatch) { MayPostpone = true });
     }
 
@@ -332,38 +356,59 @@ public sealed class ConsensusTransport : IAsyncDisposable
         return peer.SendSmall(messages[..count]);
     }
 
-    private void OnBatch(in ReceivedPayload message)
+    private void OnBatch(in ReceivedPayload message) => Deliver(message.Link, message.Channel, message.Payload, message.Decoder);
+
+    private void DeliverEarly(EarlyMessage message)
+    {
+        using var call = HandlerContext.Enter();
+        try
+        {
+            Deliver(message.Link, message.Channel, message.Payload, message);
+        }
+        catch (Exception e)
+        {
+            Drop(message.Link, MessageDropReason.HandlerFailed, $"{e.GetType().Name}: {e.Message}", e);
+        }
+    }
+
+    private void Deliver(InboundLink from, ChannelKind channel, ReadOnlySpan<byte> batch, IPausable lane)
     {
         var count = 0;
-        var records = message.Payload;
-        var sender = Replicas.FindPeer(message.Peer);
+        var records = batch;
+        var sender = Replicas.FindPeer(from.Peer);
+        var decoder = lane as MessageDecoder;
 
         // Learning the replicas of millions of messages would occupy the transport's thread for seconds.
         var maximum = records.Length > BatchQueue.BatchSize ? 1 : int.MaxValue;
         while (count < maximum && BatchFormat.TryRead(ref records, out var read))
         {
             if (read.From != 0 && (sender is null || Replicas.Find(read.Shard, read.From) != sender))
-                sender = Replicas.Learn(read.Shard, read.From, message.Decoder);
-            if (message.Decoder.IsPostponed)
+                sender = Replicas.Learn(read.Shard, read.From, from, decoder);
+            if (decoder is { IsPostponed: true })
                 return;
             count++;
         }
-        if (count == 0 || !records.IsEmpty || message.Channel == ChannelKind.Unreliable)
+        if (count == 0 || !records.IsEmpty || channel == ChannelKind.Unreliable)
         {
-            _core.Services.Reports.OnDropped(new MessageDropped(message.Peer, MessageDropReason.BadEnvelope, $"{_options.Name}: {message.Payload.Length} bytes"));
+            Drop(from, MessageDropReason.BadEnvelope, $"{batch.Length} bytes");
             return;
         }
         sender?.OnHeard();
-        var traffic = message.Channel switch
+        var traffic = channel switch
         {
             ChannelKind.Control => TrafficClass.Heartbeat,
             ChannelKind.Ordinary => TrafficClass.Replication,
             _ => TrafficClass.Bulk,
         };
-        _handler!.OnMessages(new MessageBatch(message.Peer, traffic, count, message.Payload, message.Decoder));
+        _handler!.OnMessages(new MessageBatch(from.Peer, traffic, count, batch, lane));
 
         // The decoder counts the batch as one message.
         _counters.OnBatchReceived(count);
         _core.Services.Counters.Delivered(count - 1);
     }
+
+    private void DropEarly(InboundLink from) => Drop(from, MessageDropReason.UnknownRecipient, "its engine has never started");
+
+    private void Drop(InboundLink from, MessageDropReason reason, string detail, Exception? cause = null) =>
+        _core.Services.Reports.OnDropped(new MessageDropped(from.Peer, reason, $"{_options.Name}: {detail}"), cause: cause);
 }

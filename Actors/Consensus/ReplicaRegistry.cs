@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
 using ActorUdp.Messaging;
 using ActorUdp.Sockets;
@@ -7,13 +8,13 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Consensus;
 
 /// <summary>
-/// The addresses of replicas. The application adds those that it knows. Others are learned from received messages: a replica is at the
-/// address of the peer that sends its messages. If the replica moves to another peer, its next message updates the address.
-/// Thread-safe.
+/// The addresses of replicas. The application adds those that it knows. Others are learned from received messages: a replica is
+/// at the address of the peer that sends its messages. If the replica moves to another peer, its next message updates the
+/// address. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Learned addresses never replace added ones. Any peer can claim to have a replica, unless TLS restricts who may connect. Add the
-/// addresses if messages must not go elsewhere.
+/// Learned addresses never replace added ones. Any peer can claim to have a replica, unless TLS restricts who may connect. Add
+/// the addresses if messages must not go elsewhere.
 /// </remarks>
 public sealed class ReplicaRegistry
 {
@@ -30,7 +31,8 @@ public sealed class ReplicaRegistry
     private readonly ConcurrentDictionary<PeerAddress, PeerOutbox> _peers = new();
     private readonly HostCounts _learned = new();
 
-    // Replicas that were found before, by hash. Both ends look one up for each message, which is faster here than in the dictionary.
+    // Replicas that were found before, by hash. Both ends look one up for each message, which is faster here than in the
+    // dictionary.
     private readonly Entry?[] _recent = new Entry?[MaximumRecent];
 
     // Held while entries change. Arrays are replaced, so that readers need no lock.
@@ -58,9 +60,17 @@ public sealed class ReplicaRegistry
         ArgumentNullException.ThrowIfNull(address);
         ArgumentOutOfRangeException.ThrowIfZero(replica);
         if (!address.CanBeDialed)
-            throw new ArgumentException($"The address {address.HostAndPort} has no port; allowed are ports from 1 to 65535.", nameof(address));
+        {
+            throw new ArgumentException(
+                $"The address {address.HostAndPort} has no port; allowed are ports from 1 to 65535.", nameof(address));
+        }
         if (!_options.AcceptsAddress(address))
-            throw new ArgumentException($"{nameof(ConsensusOptions)}.{nameof(ConsensusOptions.AcceptsAddress)} refuses the address {address.HostAndPort}.", nameof(address));
+        {
+            throw new ArgumentException(
+                $"{nameof(ConsensusOptions)}.{nameof(ConsensusOptions.AcceptsAddress)} refuses the address "
+                    + $"{address.HostAndPort}.",
+                nameof(address));
+        }
 
         // Several nodes on one machine can use such addresses, if their ports differ.
         if (AdvertisedAddress.IsAny(address) && address.Port == _core.Identity.Address.Port)
@@ -149,12 +159,16 @@ public sealed class ReplicaRegistry
     /// <summary>
     /// A peer has sent a message of a replica. If the application decides about its address, the message may be postponed.
     /// </summary>
+    /// <param name="shard">The shard.</param>
+    /// <param name="replica">The replica.</param>
+    /// <param name="from">The connection of the message.</param>
+    /// <param name="decoder">Postpones the message; null if this isn't the transport's thread.</param>
     /// <returns>The messages to this peer; null if it has no replicas.</returns>
-    internal PeerOutbox? Learn(ulong shard, ulong replica, MessageDecoder from)
+    internal PeerOutbox? Learn(ulong shard, ulong replica, InboundLink from, MessageDecoder? decoder)
     {
-        if (Find(shard, replica)?.Peer != from.Link.Peer)
-            LearnNew(shard, replica, from);
-        return FindPeer(from.Link.Peer);
+        if (Find(shard, replica)?.Peer != from.Peer)
+            LearnNew(shard, replica, from, decoder);
+        return FindPeer(from.Peer);
     }
 
     /// <summary>Removes learned replicas whose peer has sent nothing since a time.</summary>
@@ -168,6 +182,18 @@ public sealed class ReplicaRegistry
 
         bool IsForgotten(Entry entry) =>
             entry.LearnedFrom is not null && entry.Peer.HeardAt < since && !_watches.ContainsKey(entry.Id);
+    }
+
+    /// <summary>The peers that have replicas, and don't answer or reject this node.</summary>
+    internal IEnumerable<MissingReplicas> Missing()
+    {
+        foreach (var peer in Peers)
+        {
+            if (peer.Unavailable is not { } cause || peer.HasShutDown)
+                continue;
+            if (At(peer.Peer) is [var first, ..] replicas)
+                yield return new(peer.Peer, first.Shard, first.Replica, replicas.Count, cause.Message);
+        }
     }
 
     internal void Clear()
@@ -198,14 +224,12 @@ public sealed class ReplicaRegistry
         return null;
     }
 
-    private void LearnNew(ulong shard, ulong replica, MessageDecoder decoder)
+    private void LearnNew(ulong shard, ulong replica, InboundLink from, MessageDecoder? decoder)
     {
-        var from = decoder.Link;
-
         // Not under the lock, which the transport's thread may need.
         if (!_options.AcceptsAll
             && (Search(shard, replica) is { LearnedFrom: null }
-                || decoder.TryPostpone()
+                || decoder?.TryPostpone() == true
                 || !_options.AcceptsAddress(from.Peer)))
         {
             return;

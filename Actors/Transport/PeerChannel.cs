@@ -11,6 +11,14 @@ namespace ActorUdp;
 /// A channel to a named recipient at a peer. Each send returns whether the message was accepted. Messages of one channel arrive
 /// in the order in which they were accepted, except on unreliable channels. Thread-safe.
 /// </summary>
+/// <example>
+/// <code>
+/// PeerChannel orders = UdpTransport.Get(system).Open("10.0.0.7:9000", ChannelKind.Ordinary, "orders");
+/// SendResult result = await orders.SendAsync("one apple"u8.ToArray(), cancellationToken);
+/// if (result != SendResult.Accepted)
+///     Console.WriteLine($"The order was refused: {result}");
+/// </code>
+/// </example>
 public sealed class PeerChannel
 {
     private readonly NodeServices _services;
@@ -110,7 +118,8 @@ public sealed class PeerChannel
     /// </summary>
     /// <param name="payloads">The messages. They must not change until the method returns.</param>
     /// <returns>
-    /// How many messages were accepted, and if not all were, why the next one wasn't. The reasons are those of <see cref="TrySend"/>.
+    /// How many messages were accepted, and if not all were, why the next one wasn't. The reasons are those of
+    /// <see cref="TrySend"/>.
     /// </returns>
     public SendBatchResult TrySendBatch(ReadOnlySpan<ReadOnlyMemory<byte>> payloads)
     {
@@ -143,7 +152,8 @@ public sealed class PeerChannel
     }
 
     /// <summary>Compresses a payload for <see cref="TrySendCompressed"/> if the peer allows it and it shrinks.</summary>
-    internal CompressedPayload Compress(ReadOnlySpan<byte> payload) => Compresses(Dial(), payload) ? _compressor.Compress(_services.Compression, payload) : default;
+    internal CompressedPayload Compress(ReadOnlySpan<byte> payload) =>
+        Compresses(Dial(), payload) ? _compressor.Compress(_services.Compression, payload) : default;
 
     /// <summary>Like <see cref="TrySendOwned"/>, but the caller has already tried to compress the payload.</summary>
     internal SendResult TrySendCompressed(ReadOnlyMemory<byte> payload, in CompressedPayload compressed) =>

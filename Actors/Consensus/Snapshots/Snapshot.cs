@@ -24,8 +24,8 @@ public sealed record Snapshot(ulong Shard, ulong From, ulong To, ulong Term, ulo
 public sealed record ReceivedSnapshot(Snapshot Snapshot, PeerAddress Peer, IReadOnlyList<string> Files)
 {
     /// <summary>
-    /// The full path of the folder that contains the snapshot and nothing else. The engine may move it. It is removed when the engine
-    /// has processed the snapshot.
+    /// The full path of the folder that contains the snapshot and nothing else. The engine may move it. It is removed when the
+    /// engine has processed the snapshot.
     /// </summary>
     public string Folder { get; init; } = "";
 
@@ -57,7 +57,7 @@ public enum SnapshotStatus : byte
     /// <summary>The receiver refused the snapshot or the connection, or could not store the snapshot.</summary>
     Refused,
 
-    /// <summary>The receiver didn't answer for <c>give-up-timeout</c>.</summary>
+    /// <summary>The receiver didn't answer for <c>give-up-timeout</c>. Its engine may still get the snapshot.</summary>
     Unreachable,
 
     /// <summary>The content could not be read, or changed while it was sent.</summary>

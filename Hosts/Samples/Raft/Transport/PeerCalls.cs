@@ -19,15 +19,18 @@ internal sealed class PeerCalls
     private long _lastCall;
 
     /// <summary>Answers the requests to a service, several at a time. Call it before <see cref="Open"/>.</summary>
-    public void Answer(string service, Func<byte[], Task<byte[]>> handler) => _services.Add(service, (in ReceivedPayload message) =>
-    {
-        var number = message.Payload[..NumberLength].ToArray();
-        var request = message.Payload[NumberLength..].ToArray();
-        var answers = message.ReplyTo!;
-        _ = Task.Run(() => AnswerAsync(number, request, answers, handler));
-    });
+    public void Answer(string service, Func<byte[], Task<byte[]>> handler) =>
+        _services.Add(service, (in ReceivedPayload message) =>
+        {
+            var number = message.Payload[..NumberLength].ToArray();
+            var request = message.Payload[NumberLength..].ToArray();
+            var answers = message.ReplyTo!;
+            _ = Task.Run(() => AnswerAsync(number, request, answers, handler));
+        });
 
-    /// <summary>Starts the transport, if necessary, and the services. Requests to a service that doesn't exist get no answer.</summary>
+    /// <summary>
+    /// Starts the transport, if necessary, and the services. Requests to a service that doesn't exist get no answer.
+    /// </summary>
     public void Open(ActorSystem system)
     {
         HostSystem.OpenEvents(system, OnEvent);
@@ -40,7 +43,8 @@ internal sealed class PeerCalls
     /// <summary>Sends a request and waits for the answer.</summary>
     /// <exception cref="IOException">The peer can't be reached, or the request failed there.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled before the answer came.</exception>
-    public async Task<byte[]> CallAsync(string peer, ChannelKind kind, string service, byte[] request, CancellationToken cancellationToken)
+    public async Task<byte[]> CallAsync(
+        string peer, ChannelKind kind, string service, byte[] request, CancellationToken cancellationToken)
     {
         var number = Interlocked.Increment(ref _lastCall);
         var answer = new TaskCompletionSource<byte[]>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -51,10 +55,10 @@ internal sealed class PeerCalls
             var message = new byte[NumberLength + request.Length];
             BinaryPrimitives.WriteInt64LittleEndian(message, number);
             request.CopyTo(message, NumberLength);
-            var result = await channel.SendOwnedAsync(message, cancellationToken).ConfigureAwait(false);
+            var result = await channel.SendOwnedAsync(message, cancellationToken);
             if (result != SendResult.Accepted)
                 throw new IOException($"a request to {peer} was not sent: {result}");
-            return await answer.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+            return await answer.Task.WaitAsync(cancellationToken);
         }
         finally
         {
@@ -63,20 +67,21 @@ internal sealed class PeerCalls
     }
 
     /// <summary>
-    /// Sends an answer. It contains the number of the request, a byte that is 1 if the request failed, and the result or the error.
+    /// Sends an answer. It contains the number of the request, a byte that is 1 if the request failed, and the result or the
+    /// error.
     /// </summary>
     private static async Task AnswerAsync(byte[] number, byte[] request, PeerChannel answers, Func<byte[], Task<byte[]>> handler)
     {
         byte[] answer;
         try
         {
-            answer = [.. number, 0, .. await handler(request).ConfigureAwait(false)];
+            answer = [.. number, 0, .. await handler(request)];
         }
         catch (Exception e)
         {
             answer = [.. number, 1, .. Encoding.UTF8.GetBytes(e.Message)];
         }
-        await answers.SendOwnedAsync(answer).ConfigureAwait(false);
+        await answers.SendOwnedAsync(answer);
     }
 
     private PeerChannel ChannelTo(string peer, ChannelKind kind, string service) =>
