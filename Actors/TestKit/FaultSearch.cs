@@ -4,6 +4,16 @@ using ActorUdp.TestKit.Search;
 namespace ActorUdp.TestKit;
 
 /// <summary>Runs a test with many seeds, and reports the first one that fails.</summary>
+/// <example>
+/// <code>
+/// await FaultSearch.RunThorough(seeds: 20, test: async network =>
+/// {
+///     foreach (var name in new[] { "a", "b", "c" })
+///         network.CreateNode(name, hocon, Start);
+///     await network.CauseRandomFaults();
+/// });
+/// </code>
+/// </example>
 public static class FaultSearch
 {
     /// <summary>

@@ -6,6 +6,13 @@ namespace ActorUdp.TestKit;
 /// Changes the conditions of one or more links. Each method changes one condition and keeps the others. Datagrams that are
 /// already on their way are not affected. Thread-safe.
 /// </summary>
+/// <example>
+/// <code>
+/// network.Between("a", "b").Lose(0.1).Delay(TimeSpan.FromMilliseconds(20));
+/// await network.Advance(TimeSpan.FromMinutes(1));
+/// network.Between("a", "b").Reset();
+/// </code>
+/// </example>
 public sealed class LinkControl
 {
     private readonly Action<Func<LinkConditions, LinkConditions>> _change;

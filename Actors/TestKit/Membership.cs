@@ -24,7 +24,7 @@ internal static class Membership
     /// <summary>Whether a node has started, and has joined if it has seed nodes. The node needn't have a cluster.</summary>
     public static bool IsReady(SimulatedNetwork network, SimulatedNode node)
     {
-        if (!node.IsRunning || !node.Started.IsCompletedSuccessfully)
+        if (!node.IsAlive || !node.Started.IsCompletedSuccessfully)
             return false;
         return !node.HasCluster || !HasSeeds(node) || IsWhole(network, node);
     }
@@ -56,5 +56,5 @@ internal static class Membership
     private static Cluster Of(SimulatedNode node) => Cluster.Get(node.System);
 
     private static IEnumerable<SimulatedNode> NodesOf(SimulatedNetwork network, string system) =>
-        network.Nodes.Where(node => node.IsRunning && node.HasCluster && node.System.Name == system && !Of(node).IsTerminated);
+        network.Nodes.Where(node => node.IsAlive && node.HasCluster && node.System.Name == system && !Of(node).IsTerminated);
 }

@@ -8,6 +8,15 @@ namespace ActorUdp.TestKit;
 /// affect it. It refuses a second event with the same sequence number, and the writes of a node that has ended. Thread-safe.
 /// </summary>
 /// <seealso cref="SimulatedNetwork.CreateDatabase"/>
+/// <example>
+/// <code>
+/// var database = network.CreateDatabase();
+/// network.CreateNode("a", hocon, Start);
+/// database.IsAvailable = false;
+/// await network.Advance(TimeSpan.FromSeconds(30));
+/// database.IsAvailable = true;
+/// </code>
+/// </example>
 public sealed class SimulatedDatabase
 {
     private readonly SimulatedNetwork _network;

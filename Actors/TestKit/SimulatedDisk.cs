@@ -6,6 +6,15 @@ namespace ActorUdp.TestKit;
 /// The disk of a node, on which ActorUdp stores the streams and snapshots that the node receives. It outlives restarts. Its files
 /// are real, so the application reads them as usual. Faults don't affect what the application writes itself. Thread-safe.
 /// </summary>
+/// <example>
+/// <code>
+/// var disk = network.DiskOf("b");
+/// disk.BytesPerSecond = 50_000;
+/// disk.LosesUnflushed = true;
+/// await network.Advance(TimeSpan.FromSeconds(5));
+/// await network.Crash("b");
+/// </code>
+/// </example>
 public sealed class SimulatedDisk
 {
     private readonly Lazy<DirectoryInfo> _folder = new(() => Directory.CreateTempSubdirectory("actorudp-disk-"));
@@ -53,6 +62,9 @@ public sealed class SimulatedDisk
     /// default, only the process ends, and the system still writes its data.
     /// </summary>
     public bool LosesUnflushed { get; set; }
+
+    /// <summary>Whether a node has had this disk, or the test has been told that none has.</summary>
+    internal bool IsAccountedFor { get; set; }
 
     internal DiskJournal Journal { get; } = new();
 

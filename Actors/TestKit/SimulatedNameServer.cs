@@ -33,7 +33,9 @@ public sealed class SimulatedNameServer
 
     /// <summary>Returns the address of another node for a name, until <see cref="Correct"/>.</summary>
     /// <param name="name">The host name.</param>
-    /// <param name="node">The name of the other node. If none of that name is ever created, nobody listens at the address.</param>
+    /// <param name="node">
+    /// The name of the other node. If none of that name is ever created, nobody listens at the address.
+    /// </param>
     public void Point(string name, string node)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(node);

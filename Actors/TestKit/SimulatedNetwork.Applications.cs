@@ -21,8 +21,11 @@ public sealed partial class SimulatedNetwork
     /// <exception cref="ArgumentException">The name can't be used for a host or an actor system.</exception>
     /// <exception cref="InvalidOperationException">The network uses real time, or a node of that name is running.</exception>
     /// <exception cref="ConfigurationException">A setting is invalid.</exception>
-    /// <exception cref="NotSupportedException">A part of the configuration can't be simulated. The message says what to do.</exception>
-    public SimulatedNode CreateNode(string name, Config config, Action<ActorSystem> start) => CreateNode(name, config, AsAsync(start));
+    /// <exception cref="NotSupportedException">
+    /// A part of the configuration can't be simulated. The message says what to do.
+    /// </exception>
+    public SimulatedNode CreateNode(string name, Config config, Action<ActorSystem> start) =>
+        CreateNode(name, config, AsAsync(start));
 
     /// <inheritdoc cref="CreateNode(string, Config, Action{ActorSystem})"/>
     public SimulatedNode CreateNode(string name, Config config, Func<ActorSystem, Task> start)

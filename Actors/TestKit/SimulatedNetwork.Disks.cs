@@ -11,6 +11,9 @@ public sealed partial class SimulatedNetwork
     private readonly ConcurrentQueue<NodeDisk> _mounts = [];
 
     /// <summary>Returns the disk of a node, also before the node exists.</summary>
+    /// <remarks>
+    /// If no node ever gets that name, the end of the network fails, because the disk's faults have hit nothing.
+    /// </remarks>
     /// <param name="name">The node's name.</param>
     /// <exception cref="InvalidOperationException">The network uses real time.</exception>
     /// <exception cref="ArgumentException">The name can't be used as a host name.</exception>
@@ -26,6 +29,7 @@ public sealed partial class SimulatedNetwork
     {
         if (_time is not VirtualTime time)
             return environment;
+        DiskOf(name).IsAccountedFor = true;
         var disk = new NodeDisk(DiskOf(name), time.Clock);
         _mounts.Enqueue(disk);
         return environment with { Disk = disk, StreamThreads = new StreamTurns(time, system) };
@@ -43,6 +47,20 @@ public sealed partial class SimulatedNetwork
 
     /// <summary>Call while no actor runs.</summary>
     private static void CrashDisk(SimulatedNode node) => (TransportEnvironment.Of(node.System).Disk as NodeDisk)?.Crash();
+
+    private InvalidOperationException? TakeUnusedDisk()
+    {
+        // The start of a host may have failed before it used its disk.
+        var unused = _disks.Where(disk => !disk.Value.IsAccountedFor)
+            .ExceptBy(_hosts.Select(host => host.Name), disk => disk.Key, StringComparer.OrdinalIgnoreCase)
+            .ToList();
+        if (unused is [])
+            return null;
+        unused.ForEach(disk => disk.Value.IsAccountedFor = true);
+        var calls = string.Join(", ", unused.Select(disk => $"DiskOf(\"{disk.Key}\")").Order(StringComparer.Ordinal));
+        var names = string.Join(", ", Nodes.Select(node => node.Name));
+        return new($"The test has used {calls}, but no node has had that name. The nodes are: {names}.");
+    }
 
     private void ReleaseDisks()
     {

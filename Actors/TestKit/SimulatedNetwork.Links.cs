@@ -62,10 +62,16 @@ public sealed partial class SimulatedNetwork
     {
         ArgumentNullException.ThrowIfNull(groups);
         if (groups.Length < 2)
-            throw new ArgumentException("A partition has at least two groups: Partition([\"a\"], [\"b\", \"c\"]).", nameof(groups));
+        {
+            throw new ArgumentException(
+                "A partition has at least two groups: Partition([\"a\"], [\"b\", \"c\"]).", nameof(groups));
+        }
         SimulatedHost[][] hosts = [.. groups.Select(g => g.Select(Known).ToArray())];
         if (hosts.SelectMany(g => g).GroupBy(h => h).FirstOrDefault(g => g.Count() > 1) is { } twice)
-            throw new ArgumentException($"'{twice.Key.Name}' occurs more than once in the groups; each node can be in one group only.", nameof(groups));
+        {
+            throw new ArgumentException(
+                $"'{twice.Key.Name}' occurs more than once in the groups; each node can be in one group only.", nameof(groups));
+        }
         IEnumerable<(SimulatedHost, SimulatedHost)> ways =
             from one in hosts
             from other in hosts
@@ -86,8 +92,8 @@ public sealed partial class SimulatedNetwork
     public SimulatedNat CreateNat(params string[] names) => Hide(names, translates: true);
 
     /// <summary>
-    /// Drops all UDP from and to a node, like a firewall. With <c>ActorUdpVirtualClock</c>, Akka's messages then use simulated TCP.
-    /// <see cref="HealAll"/> doesn't end it.
+    /// Drops all UDP from and to a node, like a firewall. With <c>ActorUdpVirtualClock</c>, Akka's messages then use simulated
+    /// TCP. <see cref="HealAll"/> doesn't end it.
     /// </summary>
     /// <param name="name">The node's name. The node may be created later.</param>
     /// <param name="isBlocked">False lets UDP pass again.</param>
@@ -180,8 +186,8 @@ public sealed partial class SimulatedNetwork
     }
 
     /// <summary>
-    /// Gives one node a false proof that another one has ended: its idle connection is closed, and a firewall rejects what it sends there
-    /// until <see cref="HealAll"/>.
+    /// Gives one node a false proof that another one has ended: its idle connection is closed, and a firewall rejects what it
+    /// sends there until <see cref="HealAll"/>.
     /// </summary>
     internal void ForgeEnd(string watcher, string watched)
     {
@@ -218,6 +224,8 @@ public sealed partial class SimulatedNetwork
     private (SimulatedHost One, SimulatedHost Other) Two(string one, string other)
     {
         (var a, var b) = (Known(one), Known(other));
-        return a != b ? (a, b) : throw new ArgumentException($"Both names are '{one}'; a link connects two different nodes.", nameof(other));
+        return a != b
+            ? (a, b)
+            : throw new ArgumentException($"Both names are '{one}'; a link connects two different nodes.", nameof(other));
     }
 }

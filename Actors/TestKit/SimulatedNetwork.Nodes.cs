@@ -20,24 +20,11 @@ public sealed partial class SimulatedNetwork
 
     private readonly Dictionary<string, SimulatedNode> _nodes = new(StringComparer.OrdinalIgnoreCase);
     private readonly Dictionary<string, int> _incarnations = new(StringComparer.OrdinalIgnoreCase);
-    private readonly List<Error> _errors = [];
-    private InvalidOperationException? _refusal;
     private readonly ConcurrentQueue<HostedNode> _hosts = [];
-    private readonly ConcurrentQueue<Task> _clients = [];
     private readonly ConcurrentQueue<ActorSystem> _systems = [];
 
     /// <summary>Called while no actor of the new node runs.</summary>
     internal event Action<SimulatedNode>? NodeAdded;
-
-    /// <summary>The errors that all actor systems and hosts have logged, including those that have ended.</summary>
-    public IReadOnlyList<Error> Errors
-    {
-        get
-        {
-            lock (_lock)
-                return [.. _errors];
-        }
-    }
 
     /// <summary>The latest incarnation of each node, also if it has ended.</summary>
     public IReadOnlyList<SimulatedNode> Nodes
@@ -98,7 +85,8 @@ public sealed partial class SimulatedNetwork
     /// </exception>
     /// <exception cref="BindException">Its port is taken.</exception>
     /// <exception cref="ConfigurationException">A setting is invalid.</exception>
-    public SimulatedNode CreateNode(string name, string config = "") => CreateNode(name, ConfigurationFactory.ParseString(config));
+    public SimulatedNode CreateNode(string name, string config = "") =>
+        CreateNode(name, ConfigurationFactory.ParseString(config));
 
     /// <inheritdoc cref="CreateNode(string, string)" path="/*[not(self::param)]"/>
     /// <param name="name">The name of node and system.</param>
@@ -171,12 +159,12 @@ public sealed partial class SimulatedNetwork
         Remote.Internals.TestKitInternals.Asks.Require("Use real time, or upgrade ActorUdp.");
         if (ProcessOf(system) is { } own)
         {
-            own.Asks = new(own, time.Clock, _patience);
+            own.Asks = new(own, time.Clock, _realTimeLimit);
             return own;
         }
         var companion = NewProcess(name, time);
         companion.Accompany(system);
-        time.Watch(new(companion, time.Clock, _patience));
+        time.Watch(new(companion, time.Clock, _realTimeLimit));
         return companion;
     }
 
@@ -213,11 +201,15 @@ public sealed partial class SimulatedNetwork
         var system = ActorSystem.Create(remoting?.SystemName ?? name, setup.And(whole).And(early).And(new DatabaseSetup(this)));
         try
         {
-            var node = Add(new(name, system, network!, () => CreateNode(name, setup)) { Process = CompleteProcess(name, system) });
+            var node = Add(
+                new(name, system, network!, () => CreateNode(name, setup)) { Process = CompleteProcess(name, system) });
             if (!StartsAkkaAlone(name))
                 node.Open(ProcessOf(system));
             if (remoting is null && config.GetStringList("akka.cluster.seed-nodes", []).Count > 0)
-                TransportLog.Of(system).Warning("This node has seed nodes, but no cluster. Set akka.actor.provider, or use CreateHost.");
+            {
+                TransportLog.Of(system)
+                    .Warning("This node has seed nodes, but no cluster. Set akka.actor.provider, or use CreateHost.");
+            }
             return node;
         }
         catch
@@ -249,8 +241,8 @@ public sealed partial class SimulatedNetwork
         if (system.HasExtension<UdpTransport>() || system.WhenTerminated.IsCompleted)
         {
             throw new InvalidOperationException(
-                $"{system.Name} has ended, or its transport is already running. Attach a system right after its creation, before anything calls "
-                + "UdpTransport.Get. If it has Akka.Remote, create it with CreateNode.");
+                $"{system.Name} has ended, or its transport is already running. Attach a system right after its creation, "
+                + "before anything calls UdpTransport.Get. If it has Akka.Remote, create it with CreateNode.");
         }
         return Add(new(name, system, Connect(system, name), recreate: null) { Process = CompleteProcess(name, system) });
     }
@@ -300,7 +292,7 @@ public sealed partial class SimulatedNetwork
             crashed();
         });
         var mayWait = isEnding || node.Network.HasTcp;
-        await (mayWait ? Advance(TimeSpan.Zero) : node.System.WhenTerminated.WaitAsync(_patience)).ConfigureAwait(false);
+        await (mayWait ? Advance(TimeSpan.Zero) : node.System.WhenTerminated.WaitAsync(_realTimeLimit)).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -316,7 +308,11 @@ public sealed partial class SimulatedNetwork
     {
         var old = this[name];
         if (old.Recreate is not { } recreate)
-            throw new InvalidOperationException($"The system of '{name}' was attached, so the network can't create it again. Crash the node, create another system, and attach it.");
+        {
+            throw new InvalidOperationException(
+                $"The system of '{name}' was attached, so the network can't create it again. "
+                    + "Crash the node, create another system, and attach it.");
+        }
         if (old.IsRunning)
             await Crash(name).ConfigureAwait(false);
 
@@ -342,13 +338,17 @@ public sealed partial class SimulatedNetwork
     /// spec, because <see cref="DisposeAsync"/> ignores logged errors.
     /// </summary>
     /// <exception cref="InvalidOperationException">
-    /// Errors were logged, or the test has missed the exception of a client. The message contains them (from the task).
+    /// Errors were logged, the test has missed an exception of <c>Run</c> or <see cref="RunClient"/>, or it has used the disk of
+    /// a name that no node has had. The message says which (from the task).
     /// </exception>
     /// <exception cref="TimeoutException">A system does not end (from the task).</exception>
     public async Task Shutdown()
     {
-        ThrowIfClientHasFailed();
+        ThrowIfTestIsMistaken();
         await End(Nodes).ConfigureAwait(false);
+
+        // Code that was still running may have failed because the nodes have ended.
+        _ = TakeMistakeOfTest();
         if (Errors is { Count: > 0 } errors)
         {
             throw new InvalidOperationException(
@@ -357,6 +357,10 @@ public sealed partial class SimulatedNetwork
     }
 
     /// <summary>Shuts all nodes without a host down in order, kills the hosts, and releases the network's resources.</summary>
+    /// <exception cref="InvalidOperationException">
+    /// The test has missed an exception: one of <c>Run</c> or <see cref="RunClient"/>, or one that has ended a host. Or it has
+    /// used the disk of a name that no node has had. The network is disposed nevertheless.
+    /// </exception>
     /// <exception cref="TimeoutException">A system does not end.</exception>
     public async ValueTask DisposeAsync()
     {
@@ -365,10 +369,11 @@ public sealed partial class SimulatedNetwork
             if (_disposed)
                 return;
         }
+        var missed = TakeMissedFailure();
         try
         {
             // If a spec has failed, its last call may still be advancing the time.
-            await Task.WhenAny(_time.Moving, Task.Delay(_patience)).ConfigureAwait(false);
+            await Task.WhenAny(_time.Moving, Task.Delay(_realTimeLimit)).ConfigureAwait(false);
             await End(Nodes.Where(node => node.Host is null)).ConfigureAwait(false);
             await ReleaseHosts().ConfigureAwait(false);
         }
@@ -380,6 +385,8 @@ public sealed partial class SimulatedNetwork
             while (_systems.TryDequeue(out var system))
                 Remote.Internals.TestKitInternals.ReleaseCaches(system);
         }
+        if (missed is not null)
+            throw missed;
     }
 
     /// <summary>Like <see cref="DisposeAsync"/>, but blocks the thread.</summary>
@@ -417,7 +424,7 @@ public sealed partial class SimulatedNetwork
             _nodes[node.Name] = node;
         EventTap.Watch<Error>(node.System, error =>
         {
-            if (node.Host is null || node.IsRunning)
+            if (node.Host is null || node.IsAlive)
                 Logged(node.Name, error);
         });
         EventTap.Watch<DeadLetter>(node.System, letter => Story.AddDeadLetter(node.Name, letter));
@@ -456,7 +463,7 @@ public sealed partial class SimulatedNetwork
     private Task Kill(ActorSystem system)
     {
         ((ExtendedActorSystem)system).Abort();
-        return system.WhenTerminated.WaitAsync(_patience);
+        return system.WhenTerminated.WaitAsync(_realTimeLimit);
     }
 
     private async Task End(IEnumerable<SimulatedNode> nodes, Func<Task, Task>? wait = null)
@@ -476,7 +483,7 @@ public sealed partial class SimulatedNetwork
     internal Task BeginShutdown(SimulatedNode node)
     {
         Continue(node);
-        if (node.IsRunning && node.Host?.IsStopping != true)
+        if (node.IsAlive && node.Host?.IsStopping != true)
             Story.Add($"{node.Name} begins to shut down");
         return node.Host?.Stop() ?? Terminate(node.System);
     }
@@ -519,7 +526,7 @@ public sealed partial class SimulatedNetwork
     {
         var ended = Task.CompletedTask;
         _time.Alone(() => ended = Task.WhenAll(ends));
-        var limit = Time == SimulatedTime.Virtual ? _longestShutdown : _patience;
+        var limit = Time == SimulatedTime.Virtual ? _longestShutdown : _realTimeLimit;
         await Explain(wait?.Invoke(ended) ?? _time.Until(ended, limit), ended).ConfigureAwait(false);
     }
 
@@ -527,15 +534,18 @@ public sealed partial class SimulatedNetwork
     {
         ThrowIfDisposed();
         var node = this[name];
-        return node.IsRunning ? node : throw new InvalidOperationException($"'{name}' is not running.");
+        return node.IsAlive ? node : throw new InvalidOperationException($"'{name}' is not running.");
     }
 
     private void ThrowIfRunning(string name)
     {
         lock (_lock)
         {
-            if (_nodes.TryGetValue(name, out var node) && node.IsRunning)
-                throw new InvalidOperationException($"A node '{name}' is running already. Crash or stop it first, or take another name.");
+            if (_nodes.TryGetValue(name, out var node) && node.IsAlive)
+            {
+                throw new InvalidOperationException(
+                    $"A node '{name}' is running already. Crash or stop it first, or take another name.");
+            }
         }
     }
 
@@ -547,29 +557,4 @@ public sealed partial class SimulatedNetwork
                 _nodes.Remove(name);
         }
     }
-
-    internal void Logged(string name, Error error)
-    {
-        Story.AddError(name, error);
-        lock (_lock)
-        {
-            _errors.Add(error);
-            var cause = error.Cause?.GetBaseException();
-            if (cause is NotSupportedException && cause.Source == GetType().Assembly.GetName().Name)
-                _refusal ??= new($"{name} uses something that can't be simulated: {cause.Message}", cause);
-        }
-    }
-
-    /// <summary>A search must not hide a failure by a restart.</summary>
-    internal void ThrowIfFailed()
-    {
-        if (FindFailure() is { } failure)
-            throw failure;
-    }
-
-    /// <summary>An exception that has ended a host, or a refusal of the TestKit that a supervisor has only logged.</summary>
-    internal InvalidOperationException? FindFailure() =>
-        Nodes.FirstOrDefault(node => node.Host?.Failure is not null) is { Host.Failure: { } cause, Name: var name }
-            ? new($"An unhandled {cause.GetType().Name} has ended {name}: {cause.Message}", cause)
-            : Volatile.Read(ref _refusal);
 }

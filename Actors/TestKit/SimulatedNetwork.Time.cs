@@ -42,8 +42,8 @@ public sealed partial class SimulatedNetwork
 
     /// <summary>
     /// Waits until a task completes, such as an Ask or the end of an actor system. Virtual time advances meanwhile, at most 100
-    /// times as fast as real time, because the task may also work outside of actors. Therefore, the virtual time that passes
-    /// can differ between runs, unless an actor completes the task.
+    /// times as fast as real time, because the task may also work outside of actors. The clock stands still while an async method
+    /// of the test runs that the task waits for. If other threads or real timers take part, the time can differ between runs.
     /// </summary>
     /// <param name="task">
     /// The task. If it fails, the returned task fails with the same exception. An <see cref="AskTimeoutException"/> is replaced
@@ -91,7 +91,7 @@ public sealed partial class SimulatedNetwork
     /// </summary>
     /// <param name="code">The code. It must not advance the time or cause faults.</param>
     /// <returns>
-    /// The code's task, for <c>Until</c>. If the test misses its exception, the seed or <see cref="Shutdown"/> fails.
+    /// The code's task, for <c>Until</c>. If the test misses its exception, the end of the network fails.
     /// </returns>
     /// <exception cref="InvalidOperationException">The network uses real time.</exception>
     public Task RunClient(Func<Task> code)
@@ -99,20 +99,7 @@ public sealed partial class SimulatedNetwork
         ArgumentNullException.ThrowIfNull(code);
         var client = new HostedNode(this, Virtual(nameof(RunClient)), "client");
         _hosts.Enqueue(client);
-        var result = client.Process.Call(client.Name, code);
-        _clients.Enqueue(result);
-        return result;
-    }
-
-    /// <summary>A test must not pass because it has forgotten the task of a client. Call this before clients are ended.</summary>
-    internal void ThrowIfClientHasFailed()
-    {
-        if (_clients.FirstOrDefault(TaskInternals.IsUnobserved)?.Exception?.InnerException is { } cause)
-        {
-            throw new InvalidOperationException(
-                $"The code of RunClient has thrown {cause.GetType().Name}, and the test hasn't awaited its task: {cause.Message}",
-                cause);
-        }
+        return client.Process.Call(client.Name, code);
     }
 
     /// <summary>
@@ -200,10 +187,10 @@ public sealed partial class SimulatedNetwork
     private void Continue(SimulatedNode node)
     {
         // A host that has crashed stands still for good.
-        if (!node.IsPaused || node is { Host: not null, IsRunning: false })
+        if (!node.IsPaused || node is { Host: not null, IsAlive: false })
             return;
         node.IsPaused = false;
-        if (node.IsRunning)
+        if (node.IsAlive)
         {
             node.HasOverslept |= node.HasCluster && Membership.IsGivenUp(this, node);
             Story.Add($"{node.Name} continues");

@@ -15,6 +15,18 @@ namespace ActorUdp.TestKit;
 /// except that only one call at a time may advance virtual time.
 /// </summary>
 /// <remarks>Every node has an IPv4 address (10.0.0.1 is the first) and a name that resolves to it on all nodes.</remarks>
+/// <example>
+/// <code>
+/// await using var network = new SimulatedNetwork(seed: 1, SimulatedTime.Virtual);
+/// foreach (var name in new[] { "a", "b", "c" })
+///     network.CreateNode(name, "akka.actor.provider = cluster", system => { system.ActorOf&lt;Desk>("desk"); });
+/// await network.Advance(TimeSpan.FromSeconds(10));
+///
+/// await network.Crash("b");
+/// var desk = network["a"].System.ActorSelection("/user/desk");
+/// var answer = await network.Until(desk.Ask&lt;string>("open?"), TimeSpan.FromMinutes(1));
+/// </code>
+/// </example>
 public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
 {
     /// <summary>The default UDP port of nodes: 9000.</summary>
@@ -24,7 +36,7 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
     private readonly Dictionary<string, bool> _akkaAlone = new(StringComparer.OrdinalIgnoreCase);
     private readonly NetworkTime _time;
     private readonly Fabric _fabric;
-    private readonly TimeSpan _patience;
+    private readonly TimeSpan _realTimeLimit;
     private readonly MonotonicNanos _beginning;
     private bool _disposed;
 
@@ -34,13 +46,13 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
     /// <param name="patience">
     /// The maximum real time until actors have handled their messages, and until systems have ended. Null: 30 s.
     /// </param>
-    /// <exception cref="ArgumentOutOfRangeException">The patience is not positive.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The real-time limit is not positive.</exception>
     public SimulatedNetwork(int seed = 1, SimulatedTime time = SimulatedTime.Real, TimeSpan? patience = null)
     {
-        _patience = patience ?? TimeSpan.FromSeconds(30);
-        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(_patience, TimeSpan.Zero, nameof(patience));
+        _realTimeLimit = patience ?? TimeSpan.FromSeconds(30);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(_realTimeLimit, TimeSpan.Zero, nameof(patience));
         Time = time;
-        _time = time == SimulatedTime.Virtual ? new VirtualTime(_patience, seed) { Warnings = Noted } : new RealTime();
+        _time = time == SimulatedTime.Virtual ? new VirtualTime(_realTimeLimit, seed) { Warnings = Noted } : new RealTime();
         _beginning = _time.Now;
         _fabric = new Fabric(seed, () => _time.Now, _time.Arriving) { Timers = _time.Provider };
         _time.Fabric = _fabric;
@@ -117,9 +129,11 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
 
     internal Warnings Noted { get; } = new();
 
-    internal TimeSpan Patience => _patience;
+    internal TimeSpan RealTimeLimit => _realTimeLimit;
 
-    /// <summary>Where the nodes seem to run. Not where the test runs, so that a seed has the same result in a container.</summary>
+    /// <summary>
+    /// Where the nodes seem to run. Not where the test runs, so that a seed has the same result in a container.
+    /// </summary>
     internal Configuration.Platform Platform { get; init; } = Configuration.Platform.Machine;
 
     /// <summary>Settings that override those of all nodes. Null: none.</summary>
@@ -180,10 +194,14 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
     /// Advances virtual time, and causes faults that the seed determines. After each fault, it heals the network, restarts the
     /// hosts that have ended, and waits until all are members of their cluster. <see cref="FaultSearch"/> tries many seeds.
     /// </summary>
-    /// <param name="nodes">The nodes that faults may hit: hosts, programs, or nodes with a start function. Null: all that run.</param>
+    /// <param name="nodes">
+    /// The nodes that faults may hit: hosts, programs, or nodes with a start function. Null: all that run.
+    /// </param>
     /// <param name="kinds">The faults to choose from.</param>
     /// <param name="count">The number of faults.</param>
-    /// <exception cref="ArgumentException">A node isn't such a running node, no fault is possible, or the count is negative.</exception>
+    /// <exception cref="ArgumentException">
+    /// A node isn't such a running node, no fault is possible, or the count is negative.
+    /// </exception>
     /// <exception cref="InvalidOperationException">The network uses real time.</exception>
     /// <exception cref="TimeoutException">The cluster doesn't recover within 10 virtual minutes (from the task).</exception>
     public Task CauseRandomFaults(IEnumerable<string>? nodes = null, FaultKinds kinds = FaultKinds.All, int count = 3)
@@ -209,7 +227,8 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
         var host = _fabric.HostOf(name);
         try
         {
-            return new HostNetwork(_fabric, host).Bind(new System.Net.IPEndPoint(host.Address, port), new SocketBuffers(0, 0, null), 0);
+            return new HostNetwork(_fabric, host)
+                .Bind(new System.Net.IPEndPoint(host.Address, port), new SocketBuffers(0, 0, null), 0);
         }
         catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
@@ -239,14 +258,22 @@ public sealed partial class SimulatedNetwork : IAsyncDisposable, IDisposable
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
         if (!CanBeName(name))
-            throw new ArgumentException($"'{name}' can't be a node's name: it must be usable as a host name in udp://name:port, and be neither an address nor localhost.", nameof(name));
+        {
+            throw new ArgumentException(
+                $"'{name}' can't be a node's name: it must be usable as a host name in udp://name:port, "
+                    + "and be neither an address nor localhost.",
+                nameof(name));
+        }
     }
 
     private SimulatedHost Known(string name)
     {
         ArgumentNullException.ThrowIfNull(name);
-        return _fabric.FindHost(name) ?? throw new ArgumentException(
-            $"There is no node '{name}'. Create or attach it first; there {(_fabric.Hosts.Count == 0 ? "is none yet" : "are: " + string.Join(", ", _fabric.Hosts.Select(h => h.Name)))}.", nameof(name));
+        if (_fabric.FindHost(name) is { } host)
+            return host;
+        var names = string.Join(", ", _fabric.Hosts.Select(known => known.Name));
+        var others = names is "" ? "there is none yet" : $"there are: {names}";
+        throw new ArgumentException($"There is no node '{name}'. Create or attach it first; {others}.", nameof(name));
     }
 
     private void ThrowIfDisposed() => ObjectDisposedException.ThrowIf(_disposed, this);

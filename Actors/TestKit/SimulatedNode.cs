@@ -9,6 +9,13 @@ namespace ActorUdp.TestKit;
 /// One incarnation of a node on a <see cref="SimulatedNetwork"/>: an actor system and its transport. After a restart, another
 /// object with the same name represents the node. Thread-safe.
 /// </summary>
+/// <example>
+/// <code>
+/// var node = network["a"];
+/// var request = node.Run(() => node.System.ActorSelection("/user/desk").Ask&lt;string>("open?"));
+/// await network.Until(request, TimeSpan.FromMinutes(1));
+/// </code>
+/// </example>
 public sealed class SimulatedNode
 {
     internal SimulatedNode(string name, ActorSystem system, HostNetwork network, Func<SimulatedNode>? recreate)
@@ -36,7 +43,16 @@ public sealed class SimulatedNode
     public IPAddress HostAddress => Network.Host.Address;
 
     /// <summary>Whether the node runs: it has not crashed, and its host or system has not ended.</summary>
-    public bool IsRunning => !HasCrashed && !(Host?.Process.Ended ?? System.WhenTerminated).IsCompleted;
+    public bool IsRunning
+    {
+        get
+        {
+            if (IsAlive)
+                return true;
+            Host?.OnFailureSeen();
+            return false;
+        }
+    }
 
     /// <summary>The services of the node's host, such as its <c>ActorRegistry</c>.</summary>
     /// <exception cref="InvalidOperationException">The node has no host.</exception>
@@ -48,6 +64,9 @@ public sealed class SimulatedNode
     /// cancelled if the node ends first. For a node with neither, it is always complete.
     /// </summary>
     public Task Started => Host?.Started ?? Task.CompletedTask;
+
+    /// <summary>Like <see cref="IsRunning"/>, but the test doesn't learn the result.</summary>
+    internal bool IsAlive => !HasCrashed && !(Host?.Process.Ended ?? System.WhenTerminated).IsCompleted;
 
     internal HostNetwork Network { get; }
 
@@ -80,13 +99,14 @@ public sealed class SimulatedNode
     /// <param name="code">The code. It must not advance the time or cause faults.</param>
     /// <returns>
     /// The code's task, for <c>Until</c>. It fails with an <see cref="InvalidOperationException"/> if the node ends first.
+    /// If the test misses an exception of the code, the end of the network fails.
     /// </returns>
     /// <exception cref="InvalidOperationException">The node isn't running, or the network uses real time.</exception>
     public Task Run(Func<Task> code)
     {
         ArgumentNullException.ThrowIfNull(code);
         var process = Process ?? throw Time.RealTime.NotVirtual(nameof(Run));
-        return IsRunning ? process.Call(Name, code) : throw new InvalidOperationException($"'{Name}' is not running.");
+        return IsAlive ? process.Call(Name, code) : throw new InvalidOperationException($"'{Name}' is not running.");
     }
 
     /// <summary>Name and address.</summary>

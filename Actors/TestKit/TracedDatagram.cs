@@ -42,5 +42,7 @@ public sealed record TracedDatagram(TimeSpan At, string From, string To, string 
 {
     /// <summary>Time, sender, receiver, kind, size and fate in one line.</summary>
     public override string ToString() =>
-        string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{At.TotalMilliseconds,12:F4} ms  {From} -> {To}  {Kind} {Length} B  {Fate}");
+        string.Create(
+            System.Globalization.CultureInfo.InvariantCulture,
+            $"{At.TotalMilliseconds,12:F4} ms  {From} -> {To}  {Kind} {Length} B  {Fate}");
 }

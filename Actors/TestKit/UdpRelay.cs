@@ -147,7 +147,8 @@ public sealed class UdpRelay : IDisposable, IDeadlineTarget
             return link.Counters;
     }
 
-    private UdpSocket NewSocket(int port) => UdpSocket.Bind(new IPEndPoint(IPAddress.Loopback, port), _buffers, IDatagramSocket.MaximumTrain);
+    private UdpSocket NewSocket(int port) =>
+        UdpSocket.Bind(new IPEndPoint(IPAddress.Loopback, port), _buffers, IDatagramSocket.MaximumTrain);
 
     private void SetDeadline()
     {
@@ -229,15 +230,16 @@ public sealed class UdpRelay : IDisposable, IDeadlineTarget
             Send(link, receiver!);
     }
 
-    /// <summary>The datagrams of a train have the same size. Only the last one may be shorter.</summary>
+    /// <summary>The datagrams of a batch have the same size. Only the last one may be shorter.</summary>
     private bool FitsTrain(byte[] datagram)
     {
         var segment = _train[0].Length;
         return datagram.Length > 0 && datagram.Length <= segment && _train[^1].Length == segment
-            && _train.Count < IDatagramSocket.MaximumTrainSegments && (_train.Count + 1) * segment <= IDatagramSocket.MaximumTrain;
+            && _train.Count < IDatagramSocket.MaximumTrainSegments
+            && (_train.Count + 1) * segment <= IDatagramSocket.MaximumTrain;
     }
 
-    /// <summary>Sends the train. Datagrams that the system refuses are lost, as on any link.</summary>
+    /// <summary>Sends the batch. Datagrams that the system refuses are lost, as on any link.</summary>
     private void Send(Link<Client> link, Client client)
     {
         (var socket, var to) = link == _toNode ? (client.Socket, _nodeAddress) : (_front, client.Address);
@@ -272,7 +274,8 @@ public sealed class UdpRelay : IDisposable, IDeadlineTarget
 
     private sealed class Receiver(UdpRelay relay, Client? client) : IDatagramHandler
     {
-        public void OnDatagram(ReadOnlySpan<byte> datagram, SocketAddress source, ReceiveBuffer? memory) => relay.Receive(client, datagram, source);
+        public void OnDatagram(ReadOnlySpan<byte> datagram, SocketAddress source, ReceiveBuffer? memory) =>
+            relay.Receive(client, datagram, source);
 
         public void OnBatchEnd()
         {

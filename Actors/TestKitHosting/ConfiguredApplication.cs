@@ -16,7 +16,10 @@ internal sealed class ConfiguredApplication : HostedApplication
         SimulateAkka(builder.Services);
         Simulate(builder.Services);
         if (HasWebServer(builder.Services))
-            throw new NotSupportedException($"The web server of '{node.Name}' would open a real port. Leave it out, or use CreateProgram.");
+        {
+            throw new NotSupportedException(
+                $"The web server of '{node.Name}' would open a real port. Leave it out, or use CreateProgram.");
+        }
         Use(builder.Build());
     }
 

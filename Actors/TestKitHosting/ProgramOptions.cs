@@ -24,7 +24,9 @@ public sealed class ProgramOptions
     /// <summary>The name of the host's environment. The default is <c>Development</c>.</summary>
     public string Environment { get; set; } = Environments.Development;
 
-    /// <summary>The folder with <c>appsettings.json</c>. Null: that of the program's project, or else the test's output.</summary>
+    /// <summary>
+    /// The folder with <c>appsettings.json</c>. Null: that of the program's project, or else the test's output.
+    /// </summary>
     public string? ContentRoot { get; set; }
 
     internal Action<IServiceCollection>? ServiceChanges { get; private set; }

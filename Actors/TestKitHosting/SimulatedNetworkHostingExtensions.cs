@@ -42,10 +42,10 @@ public static class SimulatedNetworkHostingExtensions
     }
 
     /// <summary>
-    /// Runs the entry point of a program as a node, with its <c>appsettings.json</c>, <c>App.config</c> and other files. The program
-    /// calls <c>ActorSystem.Create</c>, or starts a host with <c>AddAkka</c>. The network replaces what <c>CreateHost</c> does, and
-    /// the web server. Connections to real servers fail, unless the options allow them. Virtual time only passes if the program
-    /// waits before it creates its actor system.
+    /// Runs the entry point of a program as a node, with its <c>appsettings.json</c>, <c>App.config</c> and other files. The
+    /// program calls <c>ActorSystem.Create</c>, or starts a host with <c>AddAkka</c>. The network replaces what <c>CreateHost</c>
+    /// does, and the web server. Connections to real servers fail, unless the options allow them. Virtual time only passes if the
+    /// program waits before it creates its actor system.
     /// </summary>
     /// <typeparam name="TProgram">Any type of the program's assembly.</typeparam>
     /// <param name="network">A network with virtual time, in a project with <c>ActorUdpVirtualClock</c>.</param>
@@ -100,7 +100,8 @@ public static class SimulatedNetworkHostingExtensions
 
     /// <summary>
     /// Like <see cref="CreateHttpClient"/>, but the ready nodes take turns. A node is ready if it answers, isn't stopping, and
-    /// has no unhealthy check with the tag <c>ready</c> or <c>readiness</c>. Without one, the status is 503. No request is repeated.
+    /// has no unhealthy check with the tag <c>ready</c> or <c>readiness</c>. Without one, the status is 503.
+    /// No request is repeated.
     /// </summary>
     /// <param name="network">The network.</param>
     /// <param name="names">The nodes. Without names: all web applications, also those that start later.</param>

@@ -33,7 +33,8 @@ internal static class BuilderCalls
     {
         var result = called.Name == ".ctor" ? called.DeclaringType : called.ReturnType;
         return result.Namespace == "Microsoft.Extensions.Configuration"
-            && result.Name is "ConfigurationBuilder" or "IConfigurationBuilder" or "ConfigurationManager" or "IConfigurationManager";
+            && result.Name is "ConfigurationBuilder" or "IConfigurationBuilder"
+                or "ConfigurationManager" or "IConfigurationManager";
     }
 
     private static Instruction[] WithSettings(MethodEditor editor, Instruction call)

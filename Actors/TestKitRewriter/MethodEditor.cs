@@ -14,7 +14,9 @@ internal sealed class MethodEditor(MethodDefinition method, Replacements replace
     /// <inheritdoc cref="Replacements.CallOf"/>
     public Instruction CallOf(string type, string name) => replacements.CallOf(type, name, method.Module);
 
-    /// <summary>Adds a variable for each argument of a call. Returns them, and the code that moves the arguments from the stack into them.</summary>
+    /// <summary>
+    /// Adds a variable for each argument of a call. Returns them, and the code that moves the arguments from the stack into them.
+    /// </summary>
     public (List<VariableDefinition> Variables, Instruction[] Code) SaveArguments(MethodReference called)
     {
         var variables = called.Parameters.Select(parameter => new VariableDefinition(parameter.ParameterType)).ToList();
@@ -55,7 +57,9 @@ internal sealed class MethodEditor(MethodDefinition method, Replacements replace
         HasChanged = true;
     }
 
-    /// <summary>Lets a delegate use a new static method, which only calls the original one. Returns the new one's editor.</summary>
+    /// <summary>
+    /// Lets a delegate use a new static method, which only calls the original one. Returns the new one's editor.
+    /// </summary>
     /// <param name="pointer">The instruction that loads the address of the original.</param>
     public MethodEditor PointToCaller(Instruction pointer)
     {
@@ -79,6 +83,7 @@ internal sealed class MethodEditor(MethodDefinition method, Replacements replace
     }
 
     // Nothing may come between a prefix and its instruction.
-    private static bool IsPlainCall(Instruction instruction) => instruction.OpCode.Code is Code.Call or Code.Callvirt or Code.Newobj
-        && instruction.Previous?.OpCode.OpCodeType != OpCodeType.Prefix;
+    private static bool IsPlainCall(Instruction instruction) =>
+        instruction.OpCode.Code is Code.Call or Code.Callvirt or Code.Newobj
+            && instruction.Previous?.OpCode.OpCodeType != OpCodeType.Prefix;
 }

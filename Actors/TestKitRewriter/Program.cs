@@ -11,7 +11,8 @@ var output = File.ReadLines(Path.Combine(cacheFolder, "files.txt")).Distinct();
 string[] assemblies = [.. output.Where(path => path.EndsWith(".dll", StringComparison.OrdinalIgnoreCase) && File.Exists(path))];
 if (assemblies.FirstOrDefault(path => Path.GetFileName(path) == "ActorUdp.TestKit.dll") is not { } testKit)
 {
-    Console.WriteLine("error ACTORUDP002: The virtual clock needs ActorUdp.TestKit.dll in the project's output, but it isn't there.");
+    Console.WriteLine(
+        "error ACTORUDP002: The virtual clock needs ActorUdp.TestKit.dll in the project's output, but it isn't there.");
     return 1;
 }
 
@@ -25,7 +26,8 @@ Parallel.ForEach(assemblies.Where(Exclusions.Allows), path =>
     }
     catch (Exception e) when (e is not (IOException or UnauthorizedAccessException))
     {
-        Console.WriteLine($"warning ACTORUDP003: {Path.GetFileName(path)} can't be rewritten, and keeps the real clock: {e.Message}");
+        Console.WriteLine(
+            $"warning ACTORUDP003: {Path.GetFileName(path)} can't be rewritten, and keeps the real clock: {e.Message}");
     }
     catch (Exception e)
     {

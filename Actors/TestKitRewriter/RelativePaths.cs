@@ -7,9 +7,11 @@ namespace ActorUdp.TestKit.Rewriter;
 internal static class RelativePaths
 {
     private static readonly string[] _withStaticMethods = ["File", "Directory"];
-    private static readonly string[] _withConstructors = ["FileInfo", "DirectoryInfo", "FileStream", "StreamReader", "StreamWriter"];
+    private static readonly string[] _withConstructors =
+        ["FileInfo", "DirectoryInfo", "FileStream", "StreamReader", "StreamWriter"];
 
-    public static void Add(MethodEditor editor) => editor.Wrap(called => PathsOf(called).Length > 0, call => Complete(editor, call));
+    public static void Add(MethodEditor editor) =>
+        editor.Wrap(called => PathsOf(called).Length > 0, call => Complete(editor, call));
 
     /// <returns>The positions of the parameters that are relative to the working directory.</returns>
     private static int[] PathsOf(MethodReference called)
@@ -20,7 +22,9 @@ internal static class RelativePaths
             || (type == "Path" && called is { Name: "GetFullPath", Parameters.Count: 1 }));
 
         // Only the definition has the names.
-        return takesPaths && called.Resolve() is { } method ? [.. method.Parameters.Where(IsPath).Select(path => path.Index)] : [];
+        return takesPaths && called.Resolve() is { } method
+            ? [.. method.Parameters.Where(IsPath).Select(path => path.Index)]
+            : [];
     }
 
     private static bool IsPath(ParameterDefinition parameter) => parameter.ParameterType.Name == "String"

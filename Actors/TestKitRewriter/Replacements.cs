@@ -19,8 +19,11 @@ internal sealed class Replacements
         _testKit = testKit;
         foreach (var type in testKit.Types.Where(type => type.Namespace == Namespace))
         {
-            foreach (var attribute in type.CustomAttributes.Where(attribute => attribute.AttributeType.Name == "ReplacesAttribute"))
+            foreach (var attribute in type.CustomAttributes.Where(
+                attribute => attribute.AttributeType.Name == "ReplacesAttribute"))
+            {
                 Add(((TypeReference)attribute.ConstructorArguments[0].Value).FullName, type);
+            }
         }
         AccessAttribute = testKit.GetType("System.Runtime.CompilerServices.IgnoresAccessChecksToAttribute").Methods
             .Single(method => method.IsConstructor);
@@ -70,7 +73,7 @@ internal sealed class Replacements
     };
 
     private static string KeyOf(string type, string method, IEnumerable<TypeReference> parameters) =>
-        $"{type}.{method}({string.Join(',', parameters.Select(parameter => parameter.IsGenericParameter ? "T" : parameter.Name))})";
+        $"{type}.{method}({string.Join(',', parameters.Select(one => one.IsGenericParameter ? "T" : one.Name))})";
 
     // The replacement couldn't load such a library.
     private bool IsTooOld(TypeReference type) => type.Resolve()?.Module.Assembly.Name is { } used

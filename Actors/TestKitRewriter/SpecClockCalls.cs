@@ -1,4 +1,5 @@
 using Mono.Cecil;
+using Mono.Cecil.Cil;
 
 namespace ActorUdp.TestKit.Rewriter;
 
@@ -10,9 +11,24 @@ internal static class SpecClockCalls
     public static void Add(MethodEditor editor)
     {
         editor.Wrap(ReadsClock, _ => [editor.CallOf("SpecCalls", "GetUtcNow")]);
-        if (ChecksRepeatedly(editor.Method.DeclaringType.Name))
-            editor.Wrap(Delays, _ => [editor.CallOf("SpecCalls", "Pause")]);
+        var type = editor.Method.DeclaringType;
+        if (!ChecksRepeatedly(type.Name) || editor.Method.Name != "MoveNext")
+            return;
+        if (VariableOf(type, "stop") is not { } stop || VariableOf(type, "max") is not { } limit)
+            return;
+        editor.Wrap(Delays, _ => [editor.CallOf("SpecCalls", "Pause")]);
+        editor.Wrap(ReadsNow, call => [call, .. Load(stop), .. Load(limit), editor.CallOf("SpecCalls", "NowOfCheck")]);
     }
+
+    // An async method keeps its parameters and variables in fields of its type.
+    private static FieldDefinition? VariableOf(TypeDefinition type, string name) => type.Fields
+        .Where(field => field.FieldType.FullName == "System.TimeSpan")
+        .FirstOrDefault(field => field.Name == name || field.Name.StartsWith($"<{name}>", StringComparison.Ordinal));
+
+    private static Instruction[] Load(FieldDefinition variable) =>
+        [Instruction.Create(OpCodes.Ldarg_0), Instruction.Create(OpCodes.Ldfld, variable)];
+
+    private static bool ReadsNow(MethodReference called) => called is { DeclaringType.Name: "TestKitBase", Name: "get_Now" };
 
     // The name of an async method is in that of its type. Event filters use these methods, too.
     private static bool ChecksRepeatedly(string type) =>

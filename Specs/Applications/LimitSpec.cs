@@ -113,12 +113,14 @@ public sealed class LimitSpec : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public async Task A_token_of_the_test_that_a_node_outruns_fails_the_call()
+    public async Task A_token_of_the_test_cancels_the_delay_of_a_node()
     {
         using var limit = new CancellationTokenSource(_limit);
-        _ = _network["a"].Run(() => Task.Delay(_late, _network.Clock, limit.Token));
+        var delay = _network["a"].Run(() => Task.Delay(_late, _network.Clock, limit.Token));
 
-        await Assert.ThrowsAsync<TimeoutException>(() => _network.Advance(_end));
+        await _network.Until(() => delay.IsCompleted, _end);
+
+        Assert.Equal((false, _limit), (await InTime(delay), _network.Elapsed));
     }
 
     [Fact]
@@ -192,6 +194,142 @@ public sealed class LimitSpec : Akka.TestKit.Xunit2.TestKit
         await _network.Advance(_end);
 
         await Assert.ThrowsAnyAsync<XunitException>(() => expected);
+    }
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_limit_around_the_wait_of_a_probe_expires(bool isToken)
+    {
+        var probe = CreateTestProbe(_system);
+        Slow().Tell(_late, probe);
+
+        // It also lasts for its real time, because the message might come from a real thread.
+        var limit = TimeSpan.FromSeconds(0.6);
+        using var source = new CancellationTokenSource(limit);
+
+        Assert.False(await InTime(isToken
+            ? probe.ExpectMsgAsync(_late, _end, cancellationToken: source.Token).AsTask()
+            : probe.ExpectMsgAsync(_late, _end).AsTask().WaitAsync(limit)));
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task The_waits_of_probes_share_the_limit_of_their_token()
+    {
+        var probe = CreateTestProbe(_system);
+        using var limit = new CancellationTokenSource(_limit);
+        Slow().Tell(_limit * 0.6, probe);
+
+        await probe.ExpectMsgAsync(_limit * 0.6, _end, cancellationToken: limit.Token);
+        await _network.Advance(_late);
+
+        Assert.False(await InTime(probe.ExpectNoMsgAsync(_end, limit.Token).AsTask()));
+        Assert.Equal(_limit + _late, _network.Elapsed);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_token_with_the_networks_clock_ends_the_wait_of_a_probe_at_its_exact_time()
+    {
+        using var limit = new CancellationTokenSource(_limit, _network.Clock);
+
+        Assert.False(await InTime(CreateTestProbe(_system).ExpectNoMsgAsync(_end, limit.Token).AsTask()));
+
+        Assert.Equal(_limit, _network.Elapsed);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_guard_around_a_test_with_a_probe_stays_real()
+    {
+        await TestAsync().WaitAsync(_limit);
+
+        Assert.Equal(_late, _network.Elapsed);
+
+        async Task TestAsync() => await CreateTestProbe(_system).ExpectNoMsgAsync(_late);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Within_does_not_count_the_virtual_time_in_which_a_probe_has_waited_for_a_real_thread()
+    {
+        var probe = CreateTestProbe(_system);
+        await WithinAsync(_limit, async () =>
+        {
+            var sending = AfterTheProbesLimit();
+            await probe.ExpectMsgAsync("late", _late);
+            await sending;
+        });
+
+        async Task AfterTheProbesLimit()
+        {
+            while (_network.Elapsed < _late)
+                await Task.Delay(1);
+            probe.Tell("late");
+        }
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
+    public async Task A_limit_does_not_expire_because_the_machine_is_slow()
+    {
+        var limit = TimeSpan.FromSeconds(5);
+        _system.Scheduler.Advanced.ScheduleOnce(_inTime / 2, () => Thread.Sleep(1.1 * limit));
+
+        await _network.Until(Slow().Ask(_inTime).WaitAsync(limit), _end);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task Time_stands_still_while_the_methods_that_Until_waits_for_run(int methods)
+    {
+        var node = _network["a"];
+        Task<TimeSpan>[] calls = [.. Enumerable.Range(0, methods).Select(_ => CallAsync(Slow()))];
+
+        await _network.Until(methods == 1 ? calls[0] : Task.WhenAll((IEnumerable<Task>)calls), _end);
+
+        Assert.All(await Task.WhenAll(calls), endedAt => Assert.Equal(6 * _inTime, endedAt));
+        Assert.Empty(_network.Warnings);
+
+        async Task<TimeSpan> CallAsync(IActorRef actor)
+        {
+            for (var call = 0; call < 3; call++)
+            {
+                await actor.Ask(_inTime);
+                Thread.Sleep(5); // Slow code of the test, for which virtual time would jump by half a second.
+                await node.Run(() => Task.Delay(_inTime, _network.Clock));
+            }
+            return _network.Elapsed;
+        }
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
+    public async Task A_method_that_asks_without_a_pause_does_not_stop_the_time()
+    {
+        var actor = _system.ActorOf(Akka.TestKit.TestActors.SimpleEchoActor.Props());
+
+        await _network.Until(PollAsync(), _end);
+
+        async Task PollAsync()
+        {
+            while (_network.Elapsed < _inTime)
+                await actor.Ask("now?");
+        }
+    }
+
+    [Fact]
+    public async Task GracefulStop_ends_at_its_exact_time_and_without_a_warning()
+    {
+        Assert.True(await _network.Until(Slow().GracefulStop(_end, new StopAfter(_inTime)), _end));
+
+        Assert.Equal(_inTime, _network.Elapsed);
+        Assert.Empty(_network.Warnings);
     }
 
     [Fact]

@@ -55,7 +55,8 @@ public sealed class ClosedPortSpec : NetworkSpec
         var inbox = Listen(server);
         var address = ((ExtendedActorSystem)server.System).Provider.DefaultAddress;
         var provider = ((ExtendedActorSystem)client.System).Provider;
-        IActorRef[] targets = [.. Enumerable.Range(0, Recipients).Select(name => provider.ResolveActorRef($"{address}/user/{name}"))];
+        IActorRef[] targets =
+            [.. Enumerable.Range(0, Recipients).Select(name => provider.ResolveActorRef($"{address}/user/{name}"))];
         await Send(targets, "hello", count: 1, S(2));
         Assert.Equal(["hello"], All<string>(inbox));
         return (client, targets, inbox);

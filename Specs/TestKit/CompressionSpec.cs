@@ -30,7 +30,8 @@ public sealed class CompressionSpec : NetworkSpec
     [Fact]
     public async Task Compressed_messages_survive_an_unreliable_path()
     {
-        SimulatedNode a = Network.CreateNode("a", "actor-udp.compression = lz4"), b = Network.CreateNode("b", "actor-udp.compression = lz4");
+        SimulatedNode a = Network.CreateNode("a", "actor-udp.compression = lz4"),
+            b = Network.CreateNode("b", "actor-udp.compression = lz4");
         var sink = Named(b, "sink");
         Network.Between("a", "b").Lose(0.1).Duplicate(0.1).Reorder(0.2, Ms(5)).Corrupt(0.05).Delay(Ms(2), Ms(1));
         await Network.Until(a.Udp.ConnectAsync(b.Address), S(30));
@@ -50,8 +51,11 @@ public sealed class CompressionSpec : NetworkSpec
         var text = new StringBuilder();
         while (text.Length < 20_000)
         {
+            var order = random.Next(1_000_000);
+            var customer = random.Next(10_000);
+            var price = random.Next(1_000);
             text.Append(System.Globalization.CultureInfo.InvariantCulture,
-                $$"""{"order":{{random.Next(1_000_000)}},"customer":{"id":{{random.Next(10_000)}},"country":"FR"},"price":{{random.Next(1_000)}},"paid":true},""");
+                $$"""{"order":{{order}},"customer":{"id":{{customer}},"country":"FR"},"price":{{price}},"paid":true},""");
         }
         return text.ToString(0, 20_000);
     }

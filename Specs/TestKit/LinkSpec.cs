@@ -22,7 +22,9 @@ public sealed class LinkSpec : NetworkSpec
         }
         await Network.Advance(S(20));
 
-        Assert.Equal(Enumerable.Range(0, 2000), Texts(sink).Select(t => int.Parse(t.Split(' ')[0], System.Globalization.CultureInfo.InvariantCulture)));
+        Assert.Equal(
+            Enumerable.Range(0, 2000),
+            Texts(sink).Select(t => int.Parse(t.Split(' ')[0], System.Globalization.CultureInfo.InvariantCulture)));
         var traffic = Network.Traffic("a", "b");
         Assert.True(traffic.Lost > 0 && traffic.Duplicated > 0 && traffic.Reordered > 0 && traffic.Damaged > 0, $"{traffic}");
     }

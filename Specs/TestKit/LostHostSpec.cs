@@ -13,7 +13,8 @@ public sealed class LostHostSpec : NetworkSpec
     public async Task Its_parent_does_not_wait_for_the_failure_detector(bool isMachineLost, double limit)
     {
         // The tasks of a coordinated shutdown use real time.
-        var shop = Network.CreateNode("shop", "akka { actor.provider = remote, coordinated-shutdown.run-by-actor-system-terminate = off }");
+        var shop = Network.CreateNode(
+            "shop", "akka { actor.provider = remote, coordinated-shutdown.run-by-actor-system-terminate = off }");
         Network.CreateNode("warehouse", "akka.actor.provider = remote");
         var watcher = CreateTestProbe(shop.System);
         var parent = watcher.Watch(shop.System.ActorOf(Props.Create(() => new Parent()), "parent"));

@@ -12,7 +12,8 @@ public sealed class MessagingSpec : NetworkSpec
         TestProbe[] monitors = [.. nodes.Select(n => Named(n, "monitor"))];
         foreach (var node in nodes)
         {
-            PeerChannel[] others = [.. names.Where(n => n != node.Name).Select(n => node.Udp.Open($"{n}:9000", ChannelKind.Ordinary, "monitor"))];
+            PeerChannel[] others =
+                [.. names.Where(n => n != node.Name).Select(n => node.Udp.Open($"{n}:9000", ChannelKind.Ordinary, "monitor"))];
             node.System.ActorOf(Props.Create(() => new Heart(node.Name, others)));
         }
         await Network.Advance(S(10.5));
@@ -21,7 +22,11 @@ public sealed class MessagingSpec : NetworkSpec
         {
             var beats = Texts(monitors[i]);
             foreach (var other in names.Where(n => n != names[i]))
-                Assert.Equal(Enumerable.Range(1, 10).Select(n => $"{other} {n}"), beats.Where(b => b.StartsWith(other, StringComparison.Ordinal)));
+            {
+                Assert.Equal(
+                    Enumerable.Range(1, 10).Select(n => $"{other} {n}"),
+                    beats.Where(b => b.StartsWith(other, StringComparison.Ordinal)));
+            }
         }
     }
 

@@ -62,7 +62,10 @@ public sealed class MetricsSpec : NetworkSpec
         Network.Isolate(B);
         Network.Isolate(C);
         for (var i = 0; i < 30; i++)
-            Assert.Equal(SendResult.Accepted, a.Udp.Open(i < 10 ? b.Address : c.Address, ChannelKind.Ordinary, "sink").TrySend("hello"));
+        {
+            Assert.Equal(
+                SendResult.Accepted, a.Udp.Open(i < 10 ? b.Address : c.Address, ChannelKind.Ordinary, "sink").TrySend("hello"));
+        }
         Assert.InRange(_metrics.Read("actorudp.queue.size", a.Address, "ordinary"), 30 * 5, 30 * 50);
         await Network.Crash(B);
         await Network.Restart(B);

@@ -12,11 +12,15 @@ public sealed class MisuseSpec : IAsyncLifetime
     [Fact]
     public async Task Unknown_nodes()
     {
-        Assert.Contains("none yet", Assert.Throws<ArgumentException>(() => _network.Between("a", "b")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "none yet", Assert.Throws<ArgumentException>(() => _network.Between("a", "b")).Message, StringComparison.Ordinal);
         _network.CreateNode("a");
         _network.CreateNode("b");
 
-        Assert.Contains("there are: a, b", Assert.Throws<ArgumentException>(() => _network.Between("a", "c")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "there are: a, b",
+            Assert.Throws<ArgumentException>(() => _network.Between("a", "c")).Message,
+            StringComparison.Ordinal);
         Assert.Throws<ArgumentException>(() => _network.Between("a", "A"));
         Assert.Throws<ArgumentException>(() => _network.Isolate("c"));
         Assert.Throws<ArgumentException>(() => _network.Traffic("a", "c"));
@@ -82,7 +86,9 @@ public sealed class MisuseSpec : IAsyncLifetime
         Assert.Throws<ArgumentOutOfRangeException>(() => _network.StartTrace(0));
         Assert.Throws<ArgumentOutOfRangeException>(() => _network.OccupyPort("a", 0));
         Assert.Throws<ArgumentOutOfRangeException>(() => new SimulatedNetwork(patience: TimeSpan.Zero));
-        Assert.Equal(LinkConditions.Perfect, _network.CreateNode("a") is not null && _network.CreateNode("b") is not null ? _network.Conditions("a", "b") : null);
+        Assert.Equal(
+            LinkConditions.Perfect,
+            _network.CreateNode("a") is not null && _network.CreateNode("b") is not null ? _network.Conditions("a", "b") : null);
     }
 
     [Fact]
@@ -101,14 +107,18 @@ public sealed class MisuseSpec : IAsyncLifetime
     [Fact]
     public async Task A_system_that_is_attached_too_late_or_uses_another_clock()
     {
-        var late = ActorSystem.Create("late", Quiet(_network.ConfigFor("late").WithFallback("actor-udp { hostname = 127.0.0.1, port = 0 }")));
+        var late = ActorSystem.Create(
+            "late", Quiet(_network.ConfigFor("late").WithFallback("actor-udp { hostname = 127.0.0.1, port = 0 }")));
         var real = ActorSystem.Create("real", Quiet(ConfigurationFactory.Empty));
         try
         {
             _network.Attach(late);
             _ = _network["late"].Address;
             Assert.Throws<InvalidOperationException>(() => _network.Attach(late, "again"));
-            Assert.Contains("network.ConfigFor(\"real\")", Assert.Throws<InvalidOperationException>(() => _network.Attach(real)).Message, StringComparison.Ordinal);
+            Assert.Contains(
+                "network.ConfigFor(\"real\")",
+                Assert.Throws<InvalidOperationException>(() => _network.Attach(real)).Message,
+                StringComparison.Ordinal);
             await Assert.ThrowsAsync<InvalidOperationException>(() => _network.Restart("late"));
         }
         finally
@@ -117,7 +127,8 @@ public sealed class MisuseSpec : IAsyncLifetime
         }
         Assert.Contains(
             "akka.actor.default-dispatcher.executor",
-            Assert.Throws<InvalidOperationException>(() => _network.CreateNode("other", "akka.actor.default-dispatcher.executor = default-executor")).Message,
+            Assert.Throws<InvalidOperationException>(
+                () => _network.CreateNode("other", "akka.actor.default-dispatcher.executor = default-executor")).Message,
             StringComparison.Ordinal);
     }
 
@@ -126,8 +137,18 @@ public sealed class MisuseSpec : IAsyncLifetime
     {
         await using var real = new SimulatedNetwork();
 
-        foreach (var move in new Func<Task>[] { () => real.Advance(TimeSpan.Zero), () => real.Until(() => true, TimeSpan.Zero), () => real.AtOnce(() => { }) })
-            Assert.Contains("SimulatedTime.Virtual", (await Assert.ThrowsAsync<InvalidOperationException>(move)).Message, StringComparison.Ordinal);
+        foreach (var move in new Func<Task>[]
+        {
+            () => real.Advance(TimeSpan.Zero),
+            () => real.Until(() => true, TimeSpan.Zero),
+            () => real.AtOnce(() => { }),
+        })
+        {
+            Assert.Contains(
+                "SimulatedTime.Virtual",
+                (await Assert.ThrowsAsync<InvalidOperationException>(move)).Message,
+                StringComparison.Ordinal);
+        }
     }
 
     [Fact]
@@ -159,7 +180,8 @@ public sealed class MisuseSpec : IAsyncLifetime
         Assert.ThrowsAny<Exception>(() => ActorSystem.Create("a", config));
     }
 
-    private static Config Quiet(Config config) => ConfigurationFactory.ParseString("akka { loggers = [], stdout-loglevel = OFF }").WithFallback(config);
+    private static Config Quiet(Config config) =>
+        ConfigurationFactory.ParseString("akka { loggers = [], stdout-loglevel = OFF }").WithFallback(config);
 
     private sealed class Blocker(ManualResetEventSlim hold) : UntypedActor
     {

@@ -65,7 +65,8 @@ public sealed class NothingLeftBehindSpec
 
     private static List<string> OurThreads() => [.. Directory.GetDirectories("/proc/self/task")
         .Select(NameOf)
-        .Where(n => n.StartsWith("actor-udp", StringComparison.Ordinal) || n.StartsWith("simulated-net", StringComparison.Ordinal))];
+        .Where(
+            n => n.StartsWith("actor-udp", StringComparison.Ordinal) || n.StartsWith("simulated-net", StringComparison.Ordinal))];
 
     private static string NameOf(string task)
     {

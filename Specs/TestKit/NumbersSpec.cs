@@ -17,7 +17,8 @@ public sealed class NumbersSpec : NetworkSpec
         var a = Network.CreateNode("a");
         var b = Network.CreateNode("b");
         var sink = Named(b, "a recipient with a name that is not short");
-        var channel = a.Udp.Open("b:9000", ChannelKind.Ordinary, "a recipient with a name that is not short", wantsReplies ? "replies" : null);
+        var channel = a.Udp.Open(
+            "b:9000", ChannelKind.Ordinary, "a recipient with a name that is not short", wantsReplies ? "replies" : null);
         var payload = new byte[Size];
         await Network.Until(a.Udp.ConnectAsync("b:9000"), Long);
 
@@ -31,7 +32,8 @@ public sealed class NumbersSpec : NetworkSpec
 
         async Task Go()
         {
-            await Network.AtOnce(() => Assert.All(Enumerable.Range(0, Messages), _ => Assert.Equal(SendResult.Accepted, channel.TrySend(payload))));
+            await Network.AtOnce(() =>
+                Assert.All(Enumerable.Range(0, Messages), _ => Assert.Equal(SendResult.Accepted, channel.TrySend(payload))));
             await Network.Advance(S(5));
         }
     }

@@ -3,8 +3,9 @@ using System.Collections.Concurrent;
 namespace ActorUdp.Specs.TestKit;
 
 /// <summary>
-/// Several threads send to many names, with replies to many names, on all kinds of channels. Meanwhile, links lose datagrams, endpoint
-/// actors fail, and the peer restarts with its names in another order. Each message and reply reaches the right recipient.
+/// Several threads send to many names, with replies to many names, on all kinds of channels. Meanwhile, links lose datagrams,
+/// endpoint actors fail, and the peer restarts with its names in another order.
+/// Each message and reply reaches the right recipient.
 /// </summary>
 public sealed class NumbersUnderFaultsSpec : IDisposable
 {
@@ -41,7 +42,8 @@ public sealed class NumbersUnderFaultsSpec : IDisposable
         for (var i = 0; i < Senders; i++)
         {
             var name = $"s{i}";
-            client.Udp.Register(name, (in ReceivedPayload message) => Answered(name, System.Text.Encoding.UTF8.GetString(message.Payload)));
+            client.Udp.Register(
+                name, (in ReceivedPayload message) => Answered(name, System.Text.Encoding.UTF8.GetString(message.Payload)));
         }
         _network.Everywhere().Lose(0.02).Reorder(0.05, TimeSpan.FromMilliseconds(2));
         using var stop = new CancellationTokenSource();
@@ -75,9 +77,14 @@ public sealed class NumbersUnderFaultsSpec : IDisposable
         {
             var name = $"n{(i + (incarnation * 7)) % Names}";
             if (i % 2 == 0)
+            {
                 server.Udp.Register(name, server.System.ActorOf(Props.Create(() => new Recipient(this, name))));
+            }
             else
-                server.Udp.Register(name, (in ReceivedPayload message) => Arrived(name, System.Text.Encoding.UTF8.GetString(message.Payload), message.ReplyTo!));
+            {
+                server.Udp.Register(name, (in ReceivedPayload message) =>
+                    Arrived(name, System.Text.Encoding.UTF8.GetString(message.Payload), message.ReplyTo!));
+            }
         }
     }
 
@@ -87,7 +94,8 @@ public sealed class NumbersUnderFaultsSpec : IDisposable
         var channels = new Dictionary<(int Name, int Sender, ChannelKind Kind), PeerChannel>();
         while (!stop.IsCancellationRequested)
         {
-            (int Name, int Sender, ChannelKind Kind) key = (random.Next(Names), random.Next(Senders), (ChannelKind)random.Next(4));
+            (int Name, int Sender, ChannelKind Kind) key =
+                (random.Next(Names), random.Next(Senders), (ChannelKind)random.Next(4));
             if (!channels.TryGetValue(key, out var channel) || random.Next(20) == 0)
                 channels[key] = channel = client.Udp.Open("server:9000", key.Kind, $"n{key.Name}", $"s{key.Sender}");
             if (channel.TrySend($"n{key.Name}|s{key.Sender}") != SendResult.Accepted)

@@ -6,7 +6,9 @@ using Akka.Util;
 
 namespace ActorUdp.Specs.TestKit;
 
-/// <summary>Akka's modules that have a protocol of their own between actors, on a network that loses and reorders datagrams.</summary>
+/// <summary>
+/// Akka's modules that have a protocol of their own between actors, on a network that loses and reorders datagrams.
+/// </summary>
 public sealed class OtherModulesSpec : NetworkSpec
 {
     // Akka.Cluster has the serializer for Akka.Delivery's messages.

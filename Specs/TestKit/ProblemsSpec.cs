@@ -9,7 +9,9 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace ActorUdp.Specs.TestKit;
 
-/// <summary>Green means well, and red means trouble. The timeouts of <c>Ask</c> use real time here, and all else virtual time.</summary>
+/// <summary>
+/// Green means well, and red means trouble. The timeouts of <c>Ask</c> use real time here, and all else virtual time.
+/// </summary>
 public sealed class ProblemsSpec : IAsyncLifetime
 {
     private const string Secret = "secret content";
@@ -34,7 +36,8 @@ public sealed class ProblemsSpec : IAsyncLifetime
     public async Task A_timeout_counts_whoever_the_recipient_is(string kind, string name)
     {
         var node = await StartMember();
-        var proxy = ClusterSingletonProxy.Props("/user/manager", ClusterSingletonProxySettings.Create(node.System).WithRole("billing"));
+        var proxy = ClusterSingletonProxy.Props(
+            "/user/manager", ClusterSingletonProxySettings.Create(node.System).WithRole("billing"));
         ICanTell recipient = kind switch
         {
             "proxy" => node.System.ActorOf(proxy, "billing"),
@@ -97,7 +100,8 @@ public sealed class ProblemsSpec : IAsyncLifetime
         await limit.CancelAsync();
 
         // Akka ends the requests on other threads.
-        Assert.True(SpinWait.SpinUntil(() => Of(node) is ["bad: Requests to /user/desk at b:9000: 10 cancelled."], TimeSpan.FromMinutes(1)));
+        Assert.True(SpinWait.SpinUntil(
+            () => Of(node) is ["bad: Requests to /user/desk at b:9000: 10 cancelled."], TimeSpan.FromMinutes(1)));
     }
 
     [Fact]
@@ -123,8 +127,10 @@ public sealed class ProblemsSpec : IAsyncLifetime
         desk.Tell(new Unreadable());
         await Pass(1);
 
-        Assert.Equal(["bad: Messages of type Unwritable: 2 discarded, because their serializer failed with IOException."], Of(node));
-        Assert.Matches("^bad: Received messages of type .*Unreadable.*: 1 discarded [(][A-Za-z]+[)].$", Assert.Single(Of(Network["b"])));
+        Assert.Equal(
+            ["bad: Messages of type Unwritable: 2 discarded, because their serializer failed with IOException."], Of(node));
+        Assert.Matches(
+            "^bad: Received messages of type .*Unreadable.*: 1 discarded [(][A-Za-z]+[)].$", Assert.Single(Of(Network["b"])));
         await Pass(60);
         Assert.Empty(Network.Nodes.SelectMany(Of));
     }
@@ -134,7 +140,8 @@ public sealed class ProblemsSpec : IAsyncLifetime
     {
         var node = await StartMember();
         var sharding = ClusterSharding.Get(node.System);
-        var starting = sharding.StartAsync("desks", Desk.Props, sharding.Settings, HashCodeMessageExtractor.Create(1, _ => "ada"));
+        var starting = sharding.StartAsync(
+            "desks", Desk.Props, sharding.Settings, HashCodeMessageExtractor.Create(1, _ => "ada"));
         await Network.Until(starting, TimeSpan.FromMinutes(1));
         var region = await starting;
 
@@ -164,7 +171,8 @@ public sealed class ProblemsSpec : IAsyncLifetime
     public async Task A_region_shows_what_its_buffer_has_no_room_for()
     {
         var node = await StartMember();
-        var starting = ClusterSharding.Get(node.System).StartProxyAsync("desks", "none", HashCodeMessageExtractor.Create(1, _ => "ada"));
+        var starting =
+            ClusterSharding.Get(node.System).StartProxyAsync("desks", "none", HashCodeMessageExtractor.Create(1, _ => "ada"));
         await Network.Until(starting, TimeSpan.FromMinutes(1));
 
         for (var count = 0; count < 12; count++)
@@ -179,7 +187,8 @@ public sealed class ProblemsSpec : IAsyncLifetime
     {
         var node = await StartMember();
         var sharding = ClusterSharding.Get(node.System);
-        var starting = sharding.StartAsync("desks", Desk.Props, sharding.Settings, HashCodeMessageExtractor.Create(1, _ => "ada"));
+        var starting = sharding.StartAsync(
+            "desks", Desk.Props, sharding.Settings, HashCodeMessageExtractor.Create(1, _ => "ada"));
         await Network.Until(starting, TimeSpan.FromMinutes(1));
         (await starting).Tell("passivate");
         await Pass(10);
@@ -197,7 +206,8 @@ public sealed class ProblemsSpec : IAsyncLifetime
     {
         var limit = TimeSpan.FromMinutes(1);
         var nodes = Array.ConvertAll(["a", "b"], name => Network.CreateNode(name, $"{Member}\nactor-udp.hold-messages = on"));
-        await Network.Until(() => Cluster.Get(nodes[0].System).State.Members.Count(member => member.Status == MemberStatus.Up) == 2, limit);
+        await Network.Until(
+            () => Cluster.Get(nodes[0].System).State.Members.Count(member => member.Status == MemberStatus.Up) == 2, limit);
         var starting = Task.WhenAll(nodes.Select(node => ClusterSharding.Get(node.System)).Select(sharding => sharding.StartAsync(
             "desks", Desk.Props, sharding.Settings, HashCodeMessageExtractor.Create(4, number => $"{number}", _ => "refuse"))));
         var region = (await Network.Until(starting, limit))[0];
@@ -229,15 +239,18 @@ public sealed class ProblemsSpec : IAsyncLifetime
         var (caller, region) = await StartDesks();
 
         await Network.Crash(victim);
-        await Network.Until(() => Of(caller).Any(problem => problem.Contains("Fast failover would shorten", StringComparison.Ordinal)), limit);
+        await Network.Until(
+            () => Of(caller).Any(problem => problem.Contains("Fast failover would shorten", StringComparison.Ordinal)), limit);
         await Network.Until(() => Cluster.Get(caller.System).State.Members.Count == 2, limit);
         await Pass(1);
         await AskAll(region);
         await Pass(7);
 
         var removed = Assert.Single(Of(caller), problem => problem.Contains("has removed", StringComparison.Ordinal));
-        Assert.Matches($"^bad: .*@{victim}:9000. Requests still fail because of it. .* within about 1[23] s. Fast failover would", removed);
-        Assert.Contains(Of(caller), problem => problem.Contains($"Requests to desks at {victim}:9000:", StringComparison.Ordinal));
+        Assert.Matches(
+            $"^bad: .*@{victim}:9000. Requests still fail because of it. .* within about 1[23] s. Fast failover would", removed);
+        Assert.Contains(
+            Of(caller), problem => problem.Contains($"Requests to desks at {victim}:9000:", StringComparison.Ordinal));
         Assert.Equal($"{victim}:9000", Assert.Single(caller.Udp.Core.Services.Remoting!.RemovedMembers).Address);
         await Pass(25);
         Assert.Empty(caller.Udp.Core.Services.Remoting!.RemovedMembers);
@@ -275,7 +288,8 @@ public sealed class ProblemsSpec : IAsyncLifetime
     [Fact]
     public void The_headline_counts_the_problems_that_it_leaves_out() => Assert.Equal(
         ["1", "2", "3", "6 more such problems."],
-        Problem.Shown(Enumerable.Range(1, 9).Select(number => Problem.Bad(default, $"{number}"))).Select(problem => problem.Text));
+        Problem.Shown(Enumerable.Range(1, 9).Select(number => Problem.Bad(default, $"{number}"))).Select(problem =>
+            problem.Text));
 
     [Fact]
     [Trait("Category", "Slow")]
@@ -329,10 +343,12 @@ public sealed class ProblemsSpec : IAsyncLifetime
             kind => Assert.Contains($"id=\"{Problem.Note(kind, "").Section}\"", page, StringComparison.Ordinal));
     }
 
-    private static string[] Of(SimulatedNode node) => [.. node.Udp.Core.Problems().Select(problem => $"{problem.Level}: {problem.Text}")];
+    private static string[] Of(SimulatedNode node) =>
+        [.. node.Udp.Core.Problems().Select(problem => $"{problem.Level}: {problem.Text}")];
 
     private static long Metric(SimulatedNode node, string recipient) =>
-        node.Udp.Core.Metered.ProblemSeries.Count(node.Udp.Core.Metered.Problems()).Single(series => series.Key.Recipient == recipient).Count;
+        node.Udp.Core.Metered.ProblemSeries.Count(node.Udp.Core.Metered.Problems())
+            .Single(series => series.Key.Recipient == recipient).Count;
 
     private Task Pass(int seconds) => Network.Advance(TimeSpan.FromSeconds(seconds));
 
@@ -349,7 +365,8 @@ public sealed class ProblemsSpec : IAsyncLifetime
         var nodes = Array.ConvertAll(
             ["a", "b", "c"], name => Network.CreateNode(name, $"{Member}\nakka.cluster.sharding.buffer-size = 100\n{settings}"));
         var caller = nodes[2];
-        await Network.Until(() => Cluster.Get(caller.System).State.Members.Count(member => member.Status == MemberStatus.Up) == 3, limit);
+        await Network.Until(
+            () => Cluster.Get(caller.System).State.Members.Count(member => member.Status == MemberStatus.Up) == 3, limit);
         var starting = Task.WhenAll(nodes.Select(node => ClusterSharding.Get(node.System)).Select(sharding => sharding.StartAsync(
             "desks", Desk.Props, sharding.Settings, HashCodeMessageExtractor.Create(30, number => $"{number}", _ => "refuse"))));
         var region = (await Network.Until(starting, limit))[2];

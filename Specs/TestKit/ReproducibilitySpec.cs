@@ -18,7 +18,8 @@ public sealed class ReproducibilitySpec
     {
         await using var network = new SimulatedNetwork(seed, SimulatedTime.Virtual);
         network.StartTrace(1_000_000);
-        network.Everywhere().Lose(0.05).Reorder(0.1).Duplicate(0.05).Corrupt(0.02).Delay(TimeSpan.FromMilliseconds(3), TimeSpan.FromMilliseconds(1));
+        network.Everywhere().Lose(0.05).Reorder(0.1).Duplicate(0.05).Corrupt(0.02)
+            .Delay(TimeSpan.FromMilliseconds(3), TimeSpan.FromMilliseconds(1));
         var a = Node(network, "a");
         var b = Node(network, "b");
         await Exchange(network, a, b);

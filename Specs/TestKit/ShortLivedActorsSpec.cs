@@ -60,7 +60,8 @@ public sealed class ShortLivedActorsSpec : NetworkSpec
         // Numbers are retired and assigned while the first messages still wait.
         async Task SendToAll()
         {
-            await Network.AtOnce(() => Array.ForEach([.. all.SelectMany(one => Enumerable.Repeat(one, 3))], one => one.Tell(one.Path.Name)));
+            await Network.AtOnce(
+                () => Array.ForEach([.. all.SelectMany(one => Enumerable.Repeat(one, 3))], one => one.Tell(one.Path.Name)));
             await Network.Until(() => received.Count == 3 * Recipients, S(10));
             await Network.Advance(Ms(100));
             Assert.DoesNotContain(false, received);
@@ -83,7 +84,8 @@ public sealed class ShortLivedActorsSpec : NetworkSpec
 
         async Task Send()
         {
-            await Network.AtOnce(() => Enumerable.Repeat(message, Messages).ToList().ForEach(one => sink.Tell(one, ActorRefs.NoSender)));
+            await Network.AtOnce(
+                () => Enumerable.Repeat(message, Messages).ToList().ForEach(one => sink.Tell(one, ActorRefs.NoSender)));
             await Network.Advance(S(1));
         }
     }

@@ -79,7 +79,10 @@ public sealed class TimeSpec : NetworkSpec
         Assert.Equal("done", await Network.Until(source.Task, S(60)));
 
         Assert.InRange(Network.Elapsed, S(5), S(60));
-        Assert.Equal("broken", (await Assert.ThrowsAsync<InvalidDataException>(() => Network.Until(Task.FromException(new InvalidDataException("broken")), S(1)))).Message);
+        Assert.Equal(
+            "broken",
+            (await Assert.ThrowsAsync<InvalidDataException>(
+                () => Network.Until(Task.FromException(new InvalidDataException("broken")), S(1)))).Message);
         await Assert.ThrowsAsync<TimeoutException>(() => Network.Until(new TaskCompletionSource().Task, S(1)));
     }
 

@@ -52,9 +52,13 @@ public sealed class TimeoutSpec : IAsyncLifetime
     {
         var account = _network.CreateNode("a", Quiet).System.ActorOf<Account>("account");
 
-        var timeout = await Assert.ThrowsAsync<AskTimeoutException>(() => _network.Until(account.Ask(-1, TimeSpan.FromSeconds(5)), _limit));
+        var timeout = await Assert.ThrowsAsync<AskTimeoutException>(
+            () => _network.Until(account.Ask(-1, TimeSpan.FromSeconds(5)), _limit));
 
-        Assert.Contains("/user/account: negative deposit of two lines (InvalidOperationException)", timeout.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "/user/account: negative deposit of two lines (InvalidOperationException)",
+            timeout.Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -62,7 +66,8 @@ public sealed class TimeoutSpec : IAsyncLifetime
     {
         var nobody = _network.CreateNode("a", Quiet).System.ActorSelection("/user/acount");
 
-        var timeout = await Assert.ThrowsAsync<AskTimeoutException>(() => _network.Until(nobody.Ask(1, TimeSpan.FromSeconds(5)), _limit));
+        var timeout = await Assert.ThrowsAsync<AskTimeoutException>(
+            () => _network.Until(nobody.Ask(1, TimeSpan.FromSeconds(5)), _limit));
 
         Assert.Contains("a has a dead letter: Int32 to /user/acount", timeout.Message, StringComparison.Ordinal);
     }
@@ -97,7 +102,8 @@ public sealed class TimeoutSpec : IAsyncLifetime
 
     private sealed class LateAsker : ReceiveActor, IWithTimers
     {
-        public LateAsker(IActorRef target, TaskCompletionSource<Task> asked) => Receive<string>(_ => asked.SetResult(target.Ask(0, _timeout)));
+        public LateAsker(IActorRef target, TaskCompletionSource<Task> asked) =>
+            Receive<string>(_ => asked.SetResult(target.Ask(0, _timeout)));
 
         public ITimerScheduler Timers { get; set; } = null!;
 

@@ -81,5 +81,6 @@ public sealed class UdpRelaySpec : IDisposable
         return (datagram[0], from);
     }
 
-    private void Send(Socket socket, byte content) => socket.SendTo([content], new IPEndPoint(IPAddress.Loopback, _relay.Address.Port));
+    private void Send(Socket socket, byte content) =>
+        socket.SendTo([content], new IPEndPoint(IPAddress.Loopback, _relay.Address.Port));
 }

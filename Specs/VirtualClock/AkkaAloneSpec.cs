@@ -28,7 +28,8 @@ public sealed class AkkaAloneSpec : IAsyncLifetime
             _network.CreateHost(name, services => services.AddPayments(Mistake.None));
         var system = (ExtendedActorSystem)_network["b"].System;
 
-        await _network.Until(() => Cluster.Get(system).State.Members.Count(member => member.Status == MemberStatus.Up) == 2, _limit);
+        await _network.Until(
+            () => Cluster.Get(system).State.Members.Count(member => member.Status == MemberStatus.Up) == 2, _limit);
 
         Assert.IsType<ClusterActorRefProvider>(system.Provider);
         Assert.False(system.HasExtension<UdpTransport>());
@@ -42,7 +43,8 @@ public sealed class AkkaAloneSpec : IAsyncLifetime
     {
         var inbox = await Connect();
         _network.Everywhere().Delay(S(0.01), S(0.005)).Lose(0.05).Duplicate(0.05).Reorder(0.05).Corrupt(0.02).Mtu(1200);
-        string[] messages = [.. Enumerable.Range(0, 200).Select(number => $"{number}{new string('x', number % 20 == 0 ? 50_000 : 10)}")];
+        string[] messages =
+            [.. Enumerable.Range(0, 200).Select(number => $"{number}{new string('x', number % 20 == 0 ? 50_000 : 10)}")];
 
         await _network.AtOnce(() => Array.ForEach(messages, message => inbox.Tell(message)));
         await _network.Until(() => _received.Count == messages.Length, _limit);

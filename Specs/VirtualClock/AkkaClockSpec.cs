@@ -107,7 +107,8 @@ public sealed class AkkaClockSpec : NetworkSpec
     [Fact]
     public async Task A_first_seed_node_waits_in_virtual_time()
     {
-        Network.CreateNode("a", """akka { actor.provider = cluster, cluster.seed-nodes = ["akka.tcp://s@a:9000", "akka.tcp://s@b:9000"] }""");
+        Network.CreateNode(
+            "a", """akka { actor.provider = cluster, cluster.seed-nodes = ["akka.tcp://s@a:9000", "akka.tcp://s@b:9000"] }""");
         await MembersUp(1);
 
         Assert.InRange(Network.Elapsed, S(5), S(30));

@@ -38,7 +38,8 @@ public sealed class BusyOutageSpec
 
     private static async Task<Outage> Run(bool isAkkaAlone, bool repeatsRequests)
     {
-        await using var network = new SimulatedNetwork(seed: 1, SimulatedTime.Virtual, TimeSpan.FromMinutes(2)) { IsAkkaAlone = isAkkaAlone };
+        await using var network =
+            new SimulatedNetwork(seed: 1, SimulatedTime.Virtual, TimeSpan.FromMinutes(2)) { IsAkkaAlone = isAkkaAlone };
         ConcurrentQueue<(Request Request, double At)> handled = [];
         IActorRef proxy = null!;
         foreach (var name in (string[])["a", "b", "gateway"])
@@ -58,7 +59,8 @@ public sealed class BusyOutageSpec
             var confirmed = handled.Select(one => one.Request.Number).ToHashSet();
             var numbers = Enumerable.Range(0, (second + 1) * RequestsPerSecond).Where(number => IsDue(number, second, confirmed));
             var now = network.Elapsed.TotalSeconds;
-            await network.AtOnce(() => numbers.ToList().ForEach(number => proxy.Tell(new Request(number, now), ActorRefs.NoSender)));
+            await network.AtOnce(
+                () => numbers.ToList().ForEach(number => proxy.Tell(new Request(number, now), ActorRefs.NoSender)));
             await network.Advance(TimeSpan.FromSeconds(1));
         }
         foreach (var name in (string[])["b", "gateway"])

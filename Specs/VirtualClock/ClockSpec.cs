@@ -18,9 +18,11 @@ public sealed class ClockSpec : NetworkSpec
         ["Delay as a delegate"] = () => ((Func<TimeSpan, CancellationToken, Task>)Task.Delay)(S(1), default),
         ["Delay with TimeProvider.System"] = () => Task.Delay(S(1), TimeProvider.System),
         ["WaitAsync"] = () => Task.WhenAny(new TaskCompletionSource().Task.WaitAsync(S(1))),
-        ["WaitAsync with a result"] = () => Task.WhenAny(new TaskCompletionSource<int>().Task.WaitAsync(S(1), default(CancellationToken))),
+        ["WaitAsync with a result"] = () =>
+            Task.WhenAny(new TaskCompletionSource<int>().Task.WaitAsync(S(1), default(CancellationToken))),
         ["a token"] = () => Cancellation(new(1000)),
-        ["a linked token"] = () => Cancellation(CancellationTokenSource.CreateLinkedTokenSource(new CancellationToken()), after: 1000),
+        ["a linked token"] = () =>
+            Cancellation(CancellationTokenSource.CreateLinkedTokenSource(new CancellationToken()), after: 1000),
         ["a token that is put off"] = () => Cancellation(new(S(0.1)), after: 1000),
         ["a semaphore"] = async () => Assert.False(await new SemaphoreSlim(0).WaitAsync(1000)),
         ["PeriodicTimer"] = async () =>
@@ -50,7 +52,8 @@ public sealed class ClockSpec : NetworkSpec
         ["a channel's reader"] = async () =>
         {
             var channel = Channel.CreateUnbounded<int>();
-            _ = Task.Delay(1000).ContinueWith(_ => channel.Writer.TryWrite(1) && channel.Writer.TryComplete(), TaskScheduler.Default);
+            _ = Task.Delay(1000)
+                .ContinueWith(_ => channel.Writer.TryWrite(1) && channel.Writer.TryComplete(), TaskScheduler.Default);
             await foreach (var item in channel.Reader.ReadAllAsync().ConfigureAwait(false))
                 Assert.Equal(1, item);
         },
@@ -62,7 +65,9 @@ public sealed class ClockSpec : NetworkSpec
             await channel.Writer.WriteAsync(2).ConfigureAwait(false);
         },
         ["ForEachAsync"] = () => Parallel.ForEachAsync(
-            Enumerable.Range(0, 4), new ParallelOptions { MaxDegreeOfParallelism = 2 }, (_, token) => new(Task.Delay(500, token))),
+            Enumerable.Range(0, 4),
+            new ParallelOptions { MaxDegreeOfParallelism = 2 },
+            (_, token) => new(Task.Delay(500, token))),
         ["ForAsync"] = () => Parallel.ForAsync(0, 1, (_, token) => new(Task.Delay(1000, token))),
         ["QueueUserWorkItem"] = () =>
         {
@@ -233,7 +238,8 @@ public sealed class ClockSpec : NetworkSpec
             await using var network = new SimulatedNetwork(seed, SimulatedTime.Virtual);
             var node = network.CreateNode("a");
             var numbers = (0, 0);
-            await network.AtOnce(() => node.System.ActorOf(Starter.Of(() => numbers = (Random.Shared.Next(), new Random().Next()))));
+            await network.AtOnce(
+                () => node.System.ActorOf(Starter.Of(() => numbers = (Random.Shared.Next(), new Random().Next()))));
             return numbers;
         }
     }

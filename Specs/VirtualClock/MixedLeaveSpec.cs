@@ -5,7 +5,9 @@ using Akka.Cluster.Tools.Singleton;
 
 namespace ActorUdp.Specs.VirtualClock;
 
-/// <summary>A singleton's host and its successor leave together. Both run Akka alone, so the singleton is then gone for long.</summary>
+/// <summary>
+/// A singleton's host and its successor leave together. Both run Akka alone, so the singleton is then gone for long.
+/// </summary>
 public sealed class MixedLeaveSpec
 {
     private const int Requests = 50;

@@ -76,7 +76,8 @@ public sealed class QuerySpec : NetworkSpec
     private Task<string> Read(Source<EventEnvelope, NotUsed> events) =>
         Read(events.Select(read => $"{((Sequence)read.Offset).Value}:{read.Event}"));
 
-    private Task<string> Read(Source<string, NotUsed> texts) => texts.RunAggregate("", (all, text) => $"{all} {text}".Trim(), _system);
+    private Task<string> Read(Source<string, NotUsed> texts) =>
+        texts.RunAggregate("", (all, text) => $"{all} {text}".Trim(), _system);
 
     private Task<string> Store(string id, string text) => Until(_system.ActorOf(Props.Create<Writer>(id)).Ask<string>(text));
 
@@ -98,6 +99,7 @@ public sealed class QuerySpec : NetworkSpec
 
         public object ToJournal(object evt) => new Tagged(evt, [$"{evt}"[..1]]);
 
-        public IEventSequence FromJournal(object evt, string manifest) => EventSequence.Create($"{evt}".Split(manifest).AsEnumerable());
+        public IEventSequence FromJournal(object evt, string manifest) =>
+            EventSequence.Create($"{evt}".Split(manifest).AsEnumerable());
     }
 }

@@ -42,6 +42,38 @@ public sealed class RewrittenLimitSpec : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_condition_does_not_wait_for_its_pauses_in_real_time()
+    {
+        var pause = TimeSpan.FromSeconds(20);
+        var began = TimeProvider.System.GetTimestamp();
+
+        await AwaitAssertAsync(() => Assert.True(_network.Elapsed >= 3 * pause), _limit, pause);
+
+        Assert.Equal(3 * pause, _network.Elapsed);
+        Assert.InRange(TimeProvider.System.GetElapsedTime(began), TimeSpan.Zero, 2.9 * pause);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public Task A_condition_that_depends_on_a_real_thread_gets_real_time_which_is_all_that_Within_counts() =>
+        WithinAsync(_limit, async () =>
+        {
+            var checksAtTheLimit = 0;
+
+            await AwaitConditionAsync(() => _network.Elapsed == 2 * _limit && ++checksAtTheLimit > 2, 2 * _limit, _limit);
+        });
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_condition_fails_if_it_only_holds_after_its_limit()
+    {
+        var limit = TimeSpan.FromSeconds(0.5);
+
+        await Assert.ThrowsAnyAsync<XunitException>(() => AwaitAssertAsync(() => Assert.True(_network.Elapsed > limit), limit));
+    }
+
+    [Fact]
     public async Task A_stopwatch_that_virtual_time_has_outrun_causes_a_warning()
     {
         var watch = Stopwatch.StartNew();

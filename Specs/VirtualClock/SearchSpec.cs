@@ -21,7 +21,8 @@ public sealed class SearchSpec : NetworkSpec
         var found = await Assert.ThrowsAsync<FaultSearchException>(() => FaultSearch.Run(Test, seeds: 1));
 
         var place = $"{typeof(SearchSpec).FullName}.{method}";
-        Assert.Contains($"\nWarning: A node's code {what}, outside the simulation, in {place}", found.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"\nWarning: A node's code {what}, outside the simulation, in {place}", found.Message, StringComparison.Ordinal);
 
         async Task Test(SimulatedNetwork network)
         {
@@ -119,7 +120,10 @@ public sealed class SearchSpec : NetworkSpec
                 if (hasProgram)
                     network.CreateProgram<Votes.PollsController>("web");
                 foreach (var name in new[] { "a", "b" })
-                    network.CreateHost(name, services => services.AddAkka("app", akka => akka.WithRemoting("127.0.0.1", 0).WithClustering()));
+                {
+                    network.CreateHost(
+                        name, services => services.AddAkka("app", akka => akka.WithRemoting("127.0.0.1", 0).WithClustering()));
+                }
                 return network.Advance(S(5));
             },
             seeds: 9);

@@ -83,7 +83,8 @@ public sealed class SecondPathSpec : IAsyncLifetime
     {
         var secret = Secrets.Create();
         var setup = ActorSystemSetup.Create(
-            BootstrapSetup.Create().WithConfig(Remote + "actor-udp.path = tcp"), new TlsSetup(TlsOptions.FromSecret(() => secret)));
+            BootstrapSetup.Create().WithConfig(Remote + "actor-udp.path = tcp"),
+            new TlsSetup(TlsOptions.FromSecret(() => secret)));
         _network.Everywhere().Delay(TimeSpan.FromMilliseconds(5));
         _network.CreateNode("a", setup);
         _network.CreateNode("b", setup);
@@ -157,7 +158,8 @@ public sealed class SecondPathSpec : IAsyncLifetime
     private async Task<Task> BeginToAskB()
     {
         Task answer = null!;
-        await _network.AtOnce(() => answer = _network["a"].System.ActorSelection("akka.tcp://b@b:9000/user").ResolveOne(TimeSpan.FromSeconds(20)));
+        await _network.AtOnce(
+            () => answer = _network["a"].System.ActorSelection("akka.tcp://b@b:9000/user").ResolveOne(TimeSpan.FromSeconds(20)));
         return answer;
     }
 }

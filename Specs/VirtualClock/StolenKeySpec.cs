@@ -28,7 +28,8 @@ public sealed class StolenKeySpec : IAsyncLifetime
     [Trait("Category", "Slow")]
     [InlineData("real", true)]
     [InlineData("victim", false)]
-    public async Task A_hidden_process_only_gets_the_messages_of_a_seed_node_with_a_certificate_for_its_name(string key, bool gets)
+    public async Task A_hidden_process_only_gets_the_messages_of_a_seed_node_with_a_certificate_for_its_name(
+        string key, bool gets)
     {
         _network.CreateNat("hidden");
         Start("server", settings: Member);
@@ -67,7 +68,9 @@ public sealed class StolenKeySpec : IAsyncLifetime
         return node.System;
     }
 
-    /// <summary>For longer than any dial lasts, a node sends to the server, and the server to the host that the node claims to be.</summary>
+    /// <summary>
+    /// For longer than any dial lasts, a node sends to the server, and the server to the host that the node claims to be.
+    /// </summary>
     private async Task Talk(string node, string host)
     {
         for (var second = 0; second < 150; second++)

@@ -8,7 +8,7 @@ namespace ActorUdp.Remote.Internals;
 
 /// <summary>
 /// What the virtual time of ActorUdp.TestKit uses of Akka's internals. That package doesn't reference this one, so it compiles
-/// this file and <see cref="AkkaFeature"/>, too.
+/// this file, <see cref="AkkaFeature"/> and <see cref="Fields"/>, too.
 /// </summary>
 internal static class TestKitInternals
 {
@@ -58,32 +58,33 @@ internal static class TestKitInternals
 
     /// <summary>The temporary actors of a system, by name. They include those that wait for the answer to an Ask.</summary>
     public static ConcurrentDictionary<string, IInternalActorRef> CallersOf(ActorSystem system) =>
-        (ConcurrentDictionary<string, IInternalActorRef>)Read(((ExtendedActorSystem)system).Provider.TempContainer, Callers)!;
+        (ConcurrentDictionary<string, IInternalActorRef>)Fields.Read(
+            ((ExtendedActorSystem)system).Provider.TempContainer, Callers)!;
 
     /// <summary>The task of an Ask. Null for other temporary actors.</summary>
     public static Task? AnswerOf(IActorRef caller) =>
-        Read(caller, Answer) is { } source ? source.GetType().GetProperty(nameof(Task))?.GetValue(source) as Task : null;
+        Fields.Read(caller, Answer) is { } source ? source.GetType().GetProperty(nameof(Task))?.GetValue(source) as Task : null;
 
     /// <summary>The timer of an Ask, from the first continuation of its task. Null: it has none.</summary>
     public static (CancellationTokenSource? Timer, TimeSpan? Timeout) TimeoutOf(Delegate? continuation) =>
-        (Read(continuation?.Target, AskTimer) as CancellationTokenSource, Read(continuation?.Target, AskTimeout) as TimeSpan?);
+        (Fields.Read(continuation?.Target, AskTimer) as CancellationTokenSource,
+            Fields.Read(continuation?.Target, AskTimeout) as TimeSpan?);
 
     /// <summary>
     /// The provider of a variable's value, if that is the actor with which <c>GracefulStop</c> waits, or a closure with it.
     /// </summary>
     public static IActorRefProvider? ProviderOfPromise(object? variable) =>
         variable?.GetType().DeclaringType?.FullName == Promise
-            ? variable.GetType().GetFields(AkkaEntry.Any).Select(field => field.GetValue(variable)).OfType<IInternalActorRef>()
-                .FirstOrDefault()?.Provider
+            ? Fields.All(variable).OfType<IInternalActorRef>().FirstOrDefault()?.Provider
             : null;
 
     /// <summary>Akka's own way to add a plugin isn't thread-safe, and doesn't apply to a type that has had an actor.</summary>
     public static void AddPluginForProbes(ActorSystem system, IActorProducerPlugin plugin)
     {
         var resolver = ((ExtendedActorSystem)system).ActorPipelineResolver;
-        List<IActorProducerPlugin> plugins = [.. (List<IActorProducerPlugin>)Read(resolver, Plugins)!, plugin];
-        FieldOf(resolver.GetType(), Plugins)!.SetValue(resolver, plugins);
-        ((System.Collections.IDictionary)Read(resolver, Pipelines)!).Remove(Probe!);
+        List<IActorProducerPlugin> plugins = [.. (List<IActorProducerPlugin>)Fields.Read(resolver, Plugins)!, plugin];
+        Fields.Find(resolver.GetType(), Plugins)!.SetValue(resolver, plugins);
+        ((System.Collections.IDictionary)Fields.Read(resolver, Pipelines)!).Remove(Probe!);
     }
 
     /// <summary>Which methods of Akka's TestKit have begun a wait for a message.</summary>
@@ -105,11 +106,12 @@ internal static class TestKitInternals
     public static void ReleaseCaches(ActorSystem system)
     {
         var provider = ((ExtendedActorSystem)system).Provider;
-        if (Read(provider, References) is not { } cache || Read(cache, OfThreads) is not IDisposable used)
+        if (Fields.Read(provider, References) is not { } cache || Fields.Read(cache, OfThreads) is not IDisposable used)
             return;
 
         // A test may still deserialize a reference.
-        FieldOf(cache.GetType(), OfThreads)!.SetValue(cache, Read(Activator.CreateInstance(cache.GetType(), provider), OfThreads));
+        var empty = Fields.Read(Activator.CreateInstance(cache.GetType(), provider), OfThreads);
+        Fields.Find(cache.GetType(), OfThreads)!.SetValue(cache, empty);
         used.Dispose();
     }
 
@@ -117,7 +119,7 @@ internal static class TestKitInternals
     public static TcpExt TcpWith(IActorRef manager)
     {
         var tcp = (TcpExt)RuntimeHelpers.GetUninitializedObject(typeof(TcpExt));
-        FieldOf(typeof(TcpExt), TcpManager)!.SetValue(tcp, manager);
+        Fields.Find(typeof(TcpExt), TcpManager)!.SetValue(tcp, manager);
         return tcp;
     }
 
@@ -128,12 +130,12 @@ internal static class TestKitInternals
 
     /// <summary>The system name and the extensions of an <c>AkkaConfigurationBuilder</c>.</summary>
     public static (string System, List<Type> Extensions) OfBuilder(object builder) =>
-        (Read(builder, "ActorSystemName"), Read(builder, "Extensions")) is (string system, List<Type> extensions)
+        (Fields.Read(builder, "ActorSystemName"), Fields.Read(builder, "Extensions")) is (string system, List<Type> extensions)
             ? (system, extensions)
             : throw new NotSupportedException("CreateHost doesn't work with this version of Akka.Hosting. Upgrade ActorUdp.");
 
     /// <summary>The system of a <c>PersistenceQuery</c>.</summary>
-    public static ActorSystem SystemOfQuery(object query) => Read(query, QuerySystem) as ActorSystem
+    public static ActorSystem SystemOfQuery(object query) => Fields.Read(query, QuerySystem) as ActorSystem
         ?? throw new NotSupportedException("The TestKit can't simulate the queries of this Akka. Upgrade ActorUdp.");
 
     /// <summary>Whether an actor may exist only once in its cluster. Its parent also has helpers.</summary>
@@ -175,7 +177,7 @@ internal static class TestKitInternals
         return settings.Select(one => ValueOf(one, "Role") ?? ValueOf(one, "UseRole")).FirstOrDefault(role => role is [_, ..]);
 
         static string? ValueOf(object owner, string name) =>
-            (Read(owner, name) ?? Read(owner, $"<{name}>k__BackingField")) as string;
+            (Fields.Read(owner, name) ?? Fields.Read(owner, $"<{name}>k__BackingField")) as string;
     }
 
     /// <summary>Whether a class is one of Akka's persistence plugins for a database.</summary>
@@ -206,6 +208,9 @@ internal static class TestKitInternals
             AkkaEntry.Later($"{Promise} in the closures of its method Apply", AkkaEntry.Core),
             AkkaEntry.Later("the channel of InternalTestActor, the waits for it, and the AsyncLocal of Within", "Akka.TestKit"),
 
+            // RewrittenLimitSpec in Specs/VirtualClock.
+            AkkaEntry.Later("the variables stop and max of AwaitAssert and AwaitCondition", "Akka.TestKit"),
+
             // The_versions_of_Distributed_Data_repeat in Specs/VirtualClock.
             AkkaEntry.Later($"the field {Data}.VersionVector.Counter", Data),
 
@@ -224,9 +229,4 @@ internal static class TestKitInternals
     }
 
     private static bool IsIn(string type, string space) => type.TrimStart().StartsWith($"{space}.", StringComparison.Ordinal);
-
-    private static object? Read(object? owner, string field) => FieldOf(owner?.GetType(), field)?.GetValue(owner);
-
-    private static FieldInfo? FieldOf(Type? type, string name) =>
-        type is null ? null : type.GetField(name, AkkaEntry.Any) ?? FieldOf(type.BaseType, name);
 }

@@ -9,8 +9,30 @@ internal sealed class DiskJournal
 {
     private readonly Dictionary<string, Entry> _entries = [];
 
+    // The application may have removed files since they were counted. Null: files have grown without being counted.
+    private long? _usedAtMost;
+
     /// <summary>The size of the files that are still there. The application may have moved others.</summary>
     public long UsedBytes => _entries.Keys.Select(path => new FileInfo(path)).Where(file => file.Exists).Sum(file => file.Length);
+
+    /// <summary>Whether a write fits. The files are only counted again if the disk may be full.</summary>
+    /// <param name="length">The bytes to write.</param>
+    /// <param name="growth">By how much that lengthens the file.</param>
+    /// <param name="capacity">Null: there is no limit.</param>
+    public bool TryTakeSpace(int length, long growth, long? capacity)
+    {
+        if (capacity is null)
+        {
+            _usedAtMost = null;
+            return true;
+        }
+        if (_usedAtMost is null || length > capacity - _usedAtMost)
+            _usedAtMost = UsedBytes;
+        if (length > Math.Max(0, capacity.Value - _usedAtMost.Value))
+            return false;
+        _usedAtMost += growth;
+        return true;
+    }
 
     public void OnCreated(string path) => _entries[path] = new(path);
 

@@ -47,7 +47,8 @@ internal sealed class NodeDisk(SimulatedDisk disk, TimeProvider clock) : Disk(ne
     public override void Write(SafeFileHandle file, ReadOnlySpan<byte> bytes, long offset)
     {
         ThrowIfUnmounted();
-        if (bytes.Length > SpaceOf(disk).Free)
+        var growth = Math.Max(0, offset + bytes.Length - RandomAccess.GetLength(file));
+        if (!disk.Journal.TryTakeSpace(bytes.Length, growth, disk.Capacity))
             throw new IOException("The simulated disk is full.", DiskFull);
         base.Write(file, bytes, offset);
         if (disk.BytesPerSecond is { } rate)

@@ -21,12 +21,17 @@ internal sealed record RealTimer(ITimer Timer, long StartedAt, TimeSpan Duration
 
     /// <summary>Whether this version of .NET has the fields that this class needs most.</summary>
     public static bool IsSupported { get; } = _queues is [var first, ..] && LockOf(first) is not null
+        && Fields.Find(_timerType, "_timerCallback")?.FieldType == typeof(TimerCallback)
         && Fields.Find(_timerType, "_dueTime")?.FieldType == typeof(uint)
         && Fields.Find(_timerType, "_startTicks")?.FieldType == typeof(long);
 
     public bool IsDisposed => Fields.Read(Timer, "_canceled") is true;
 
-    private bool IsPeriodic => Fields.Read(Timer, "_period") is uint and not (0 or uint.MaxValue);
+    public bool IsPeriodic => Period != Timeout.InfiniteTimeSpan;
+
+    private TimeSpan Period => Fields.Read(Timer, "_period") is uint period and not (0 or uint.MaxValue)
+        ? TimeSpan.FromMilliseconds(period)
+        : Timeout.InfiniteTimeSpan;
 
     /// <summary>All timers of the process that are running.</summary>
     public static List<RealTimer> All()
@@ -68,9 +73,26 @@ internal sealed record RealTimer(ITimer Timer, long StartedAt, TimeSpan Duration
     }
 
     /// <summary>Lets the timer fire after some real time, or never.</summary>
-    public void FireAfter(TimeSpan time) =>
-        Timer.Change(
-            time, IsPeriodic ? TimeSpan.FromMilliseconds((uint)Fields.Read(Timer, "_period")!) : Timeout.InfiniteTimeSpan);
+    /// <returns>False if it is disposed.</returns>
+    public bool FireAfter(TimeSpan time) => Timer.Change(time, Period);
+
+    /// <summary>Starts the timer again, unless it has fired, or its owner has changed it.</summary>
+    /// <returns>The new start, or else this one.</returns>
+    public RealTimer Restart(TimeSpan duration)
+    {
+        if (Of(Timer) != this)
+            return this;
+        FireAfter(duration);
+        return Of(Timer) ?? this;
+    }
+
+    /// <summary>Fires the timer on this thread, and not on the real clock.</summary>
+    public void Fire()
+    {
+        var isRunning = FireAfter(Period);
+        if (isRunning && Fields.Read(Timer, "_timerCallback") is TimerCallback callback)
+            callback(Fields.Read(Timer, "_state"));
+    }
 
     private static Lock? LockOf(object queue) => Fields.Read(queue, "<SharedLock>k__BackingField") as Lock;
 

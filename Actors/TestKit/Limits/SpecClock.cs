@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using ActorUdp.Protocol;
+using ActorUdp.Remote.Internals;
 using ActorUdp.TestKit.Processes;
 using ActorUdp.TestKit.Rewritten;
 using ActorUdp.TestKit.Time;
@@ -27,6 +28,7 @@ internal sealed class SpecClock(VirtualTime time)
     // By the end of each Within: when that is in virtual time. Null: Within sees virtual time by itself.
     private readonly ConcurrentDictionary<TimeSpan, long?> _blocks = [];
     private long _replacedTicks;
+    private long _takenBack;
 
     /// <summary>The time of the network that the calling test has used last. Null: there is none.</summary>
     public static VirtualTime? Current => _binding.Value is { } bound && bound.Time.TryGetTarget(out var used) ? used : null;
@@ -36,6 +38,9 @@ internal sealed class SpecClock(VirtualTime time)
 
     /// <summary>What Akka's TestKit reads.</summary>
     public static DateTime UtcNow => DateTime.UtcNow.AddTicks(Rewriting.IsOn ? Lead : 0);
+
+    /// <summary>The virtual time that counts for <c>Within</c>, in nanoseconds.</summary>
+    public long Now => time.Clock.Now - Volatile.Read(ref _takenBack);
 
     private static long Lead => _binding.Value is { } bound ? bound.Offset + Volatile.Read(ref bound.Lead.Value) : 0;
 
@@ -52,8 +57,13 @@ internal sealed class SpecClock(VirtualTime time)
         if (Current != time)
             _binding.Value = new(new(time), _lead, Offset: Lead - Volatile.Read(ref _lead.Value));
         Probes.WatchSystemOfTest();
-        return new(this, Stopwatch.GetTimestamp(), time.Clock.Now, isWait, blocks);
+        return new(this, Stopwatch.GetTimestamp(), Now, isWait, blocks);
     }
+
+    /// <summary>
+    /// The virtual time since some value of <see cref="Now"/> doesn't count, because the test has only waited for a real thread.
+    /// </summary>
+    public void TakeBackTo(long now) => Interlocked.Add(ref _takenBack, Math.Max(0, Now - now));
 
     // Within keeps its end in an AsyncLocal of its TestKit, as the time since the year 1. Only the context knows that object.
     private static IEnumerable<TimeSpan> EndsOfWithin()
@@ -71,21 +81,21 @@ internal sealed class SpecClock(VirtualTime time)
             return null;
         var left = TimeSpan.FromTicks(Math.Max(0, end.Ticks - UtcNow.Ticks));
         var tolerance = TimeSpan.FromTicks(Math.Max((left * ToleratedShare).Ticks, _leastTolerance.Ticks));
-        return time.Clock.Now + MonotonicNanos.ToNanos(left + tolerance);
+        return Now + MonotonicNanos.ToNanos(left + tolerance);
     }
 
     private void End(Call call)
     {
         var realTicks = Stopwatch.GetElapsedTime(call.RealStart).Ticks;
-        var virtualTicks = (time.Clock.Now - call.VirtualStart) / TimeSpan.NanosecondsPerTick;
+        var virtualTicks = Math.Max(0, Now - call.VirtualStart) / TimeSpan.NanosecondsPerTick;
         var replaced = Interlocked.Add(ref _replacedTicks, call.IsWait ? Math.Min(realTicks, virtualTicks) : realTicks);
-        Volatile.Write(ref _lead.Value, (time.Clock.Now / TimeSpan.NanosecondsPerTick) - replaced);
+        Volatile.Write(ref _lead.Value, (Now / TimeSpan.NanosecondsPerTick) - replaced);
     }
 
     private void ThrowIfOutrun(Call call)
     {
-        var late = time.Clock.Now - call.EndOfWithin;
-        if (late > 0 && time.Clock.Now > call.VirtualStart)
+        var late = Now - call.EndOfWithin;
+        if (late > 0 && Now > call.VirtualStart)
         {
             throw new TimeoutException(FormattableString.Invariant(
                 $"The block of Within has exceeded its limit by more than {late / 1e9:0.###} s of virtual time."));

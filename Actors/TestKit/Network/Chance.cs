@@ -9,7 +9,8 @@ namespace ActorUdp.TestKit.Network;
 /// </summary>
 internal static class Chance
 {
-    public static Random Of(int seed, string name) => new(BitConverter.ToInt32(SHA256.HashData(Encoding.UTF8.GetBytes($"{seed}/{name}"))));
+    public static Random Of(int seed, string name) =>
+        new(BitConverter.ToInt32(SHA256.HashData(Encoding.UTF8.GetBytes($"{seed}/{name}"))));
 }
 
 /// <summary>

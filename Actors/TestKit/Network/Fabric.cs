@@ -77,7 +77,10 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
         lock (_lock)
         {
             if (Array.Find(names, host => host.Flows is not null) is { } hidden)
-                throw new ArgumentException($"'{hidden.Name}' is already behind a NAT; a node can only be behind one.", nameof(names));
+            {
+                throw new ArgumentException(
+                    $"'{hidden.Name}' is already behind a NAT; a node can only be behind one.", nameof(names));
+            }
             var number = _nats.Count + 1;
             var address = new IPAddress([100, 64, (byte)(number >> 8), (byte)number]);
             var flows = _nats[address] = new FlowTable(translates ? address : null);
@@ -106,7 +109,8 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
             if (_byName.TryGetValue(name, out var known))
                 return known;
             var number = _byName.Count + 1;
-            var host = new SimulatedHost(_byName.Count, name, new IPAddress([10, (byte)(number >> 16), (byte)(number >> 8), (byte)number]));
+            var host = new SimulatedHost(
+                _byName.Count, name, new IPAddress([10, (byte)(number >> 16), (byte)(number >> 8), (byte)number]));
             _byName.Add(name, host);
             _byAddress.Add(host.Address, host);
             return host;
@@ -146,11 +150,20 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
             }
             var sent = new SentDatagram(sender.Host.Name, from.Port, host.Name, to.Port, datagram.Length, position, batchLength);
             if (!sender.IsTcp && IsUdpDropped(sender.Host, host, sent))
+            {
                 Trace.Add(clock(), sender.Name, NameOf(to), datagram, DatagramFate.CutOff);
+            }
             else if (!LinkOf(sender.Host, host).Rejects)
-                Carry(LinkOf(sender.Host, host), datagram, new Flight(sender, to, IsRefusal: false) { From = from == sender.LocalEndPoint ? null : from });
+            {
+                Carry(
+                    LinkOf(sender.Host, host),
+                    datagram,
+                    new Flight(sender, to, IsRefusal: false) { From = from == sender.LocalEndPoint ? null : from });
+            }
             else if (sender.Remote is not null)
+            {
                 Carry(LinkOf(sender.Host, sender.Host), [], new Flight(sender, sender.LocalEndPoint, IsRefusal: true));
+            }
         }
     }
 
@@ -301,7 +314,10 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
         {
             link = new DirectedLink(from, to, seed);
             if (from != to)
-                link.Link.Conditions = _conditionsOfNewLinks with { IsCut = _conditionsOfNewLinks.IsCut || from.IsIsolated || to.IsIsolated };
+            {
+                link.Link.Conditions =
+                    _conditionsOfNewLinks with { IsCut = _conditionsOfNewLinks.IsCut || from.IsIsolated || to.IsIsolated };
+            }
             _links.Add((from, to), link);
         }
         return link;
@@ -350,7 +366,9 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
             }
             if (isDial && host.NewFlows == NewFlows.Refuse)
                 socket = null;
-            Trace.Add(clock(), flight.Sender.Name, NameOf(flight.To), datagram, socket is null ? DatagramFate.Refused : DatagramFate.Delivered);
+            Trace.Add(
+                clock(), flight.Sender.Name, NameOf(flight.To), datagram,
+                socket is null ? DatagramFate.Refused : DatagramFate.Delivered);
             if (socket is null && flight.Sender.Remote is not null)
             {
                 // The refusal travels back over the link, like ICMP. Only connected sockets report it.

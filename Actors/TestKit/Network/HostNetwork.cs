@@ -44,7 +44,11 @@ internal sealed class HostNetwork(Fabric fabric, SimulatedHost host) : IDatagram
 
         // The default configuration contains loopback, which means the simulated host here.
         if (!local.Address.Equals(host.Address) && !local.Address.Equals(IPAddress.Any) && !IPAddress.IsLoopback(local.Address))
-            throw new SocketException((int)SocketError.AddressNotAvailable, $"{local.Address} is not an address of the simulated host {host.Name}, which has {host.Address}");
+        {
+            throw new SocketException(
+                (int)SocketError.AddressNotAvailable,
+                $"{local.Address} is not an address of the simulated host {host.Name}, which has {host.Address}");
+        }
         return Add(local.Port, remote: null, buffers);
     }
 

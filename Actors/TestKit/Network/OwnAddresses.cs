@@ -49,7 +49,7 @@ internal sealed class OwnAddresses(SimulatedNetwork network)
     /// <summary>Call when a wait has failed. Its messages may still wait for a connection, and be no dead letters yet.</summary>
     public void CheckPeers()
     {
-        foreach (var node in network.Nodes.Where(node => node.IsRunning && node.System.HasExtension<UdpTransport>()))
+        foreach (var node in network.Nodes.Where(node => node.IsAlive && node.System.HasExtension<UdpTransport>()))
         {
             foreach (var link in node.Udp.Core.Outbound)
                 Check(node, link.Peer.Host, link.Peer.Port);

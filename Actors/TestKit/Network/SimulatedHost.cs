@@ -72,7 +72,9 @@ internal sealed class SimulatedHost(int index, string name, IPAddress address)
 
     /// <summary>Returns the socket that receives a datagram. Connected sockets only receive those of their peer.</summary>
     public SimulatedSocket? Find(bool isTcp, int port, IPEndPoint from) =>
-        _ports.TryGetValue((isTcp, port), out var socket) && (socket.Remote is null || socket.Remote.Equals(from)) ? socket : null;
+        _ports.TryGetValue((isTcp, port), out var socket) && (socket.Remote is null || socket.Remote.Equals(from))
+            ? socket
+            : null;
 
     private int FreePort(bool isTcp)
     {

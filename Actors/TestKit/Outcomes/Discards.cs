@@ -38,7 +38,7 @@ internal sealed class Discards(SimulatedNetwork network)
     public bool IsHopeless(Address from, Address to)
     {
         var crossesPartition = CutOff is { } node && (from.Host == node) != (to.Host == node);
-        return crossesPartition || network.Nodes.Any(known => known.Name == to.Host && !known.IsRunning);
+        return crossesPartition || network.Nodes.Any(known => known.Name == to.Host && !known.IsAlive);
     }
 
     /// <summary>Sends a message that <see cref="IsHopeless"/>.</summary>
@@ -84,7 +84,8 @@ internal sealed class Discards(SimulatedNetwork network)
     private static string? MakerOf(Assembly assembly) => assembly.GetCustomAttribute<AssemblyCompanyAttribute>()?.Company;
 
     public static bool IsOwn(IActorRef recipient) =>
-        recipient.Path.Elements is [TestKitInternals.Guardian, var name, ..] && name.StartsWith("actor-udp", StringComparison.Ordinal);
+        recipient.Path.Elements is [TestKitInternals.Guardian, var name, ..]
+        && name.StartsWith("actor-udp", StringComparison.Ordinal);
 
     private void Add(object content, int count)
     {

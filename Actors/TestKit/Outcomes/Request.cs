@@ -18,7 +18,9 @@ internal sealed class Request(SimulatedNetwork network, string name, NodeProcess
     /// <summary>Why it has failed. Null if it hasn't.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>The answer, if it neither is a failure nor shows that the request has reached the application. An example is status 404.</summary>
+    /// <summary>
+    /// The answer, if it neither is a failure nor shows that the request has reached the application. An example is status 404.
+    /// </summary>
     public string? Doubt { get; private set; }
 
     /// <summary>Whether somebody still waits for its answer.</summary>

@@ -1,6 +1,8 @@
 namespace ActorUdp.TestKit.Outcomes;
 
-/// <summary>How long the callers of a run have waited, and when that was no normal service. One thread at a time may use it.</summary>
+/// <summary>
+/// How long the callers of a run have waited, and when that was no normal service. One thread at a time may use it.
+/// </summary>
 /// <param name="usual">How long the application needs for an answer without any fault.</param>
 internal sealed class Waits(TimeSpan usual = default)
 {

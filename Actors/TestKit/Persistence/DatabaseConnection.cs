@@ -52,7 +52,10 @@ internal sealed class DatabaseConnection(ActorSystem system, string plugin, Conf
     public Task<T> Query<T>(Func<IEnumerable<(string Id, Table Table)>, T> command) => Send(() =>
     {
         lock (Database.Tables)
-            return command(Database.Tables.Where(table => table.Key.Plugin == plugin).Select(table => (table.Key.Id, table.Value)));
+        {
+            return command(
+                Database.Tables.Where(table => table.Key.Plugin == plugin).Select(table => (table.Key.Id, table.Value)));
+        }
     });
 
     /// <summary>Runs a command at once, as a part of another call.</summary>
@@ -84,7 +87,7 @@ internal sealed class DatabaseConnection(ActorSystem system, string plugin, Conf
     {
         try
         {
-            if (!_network.Nodes.Any(node => node.System == System && node.IsRunning))
+            if (!_network.Nodes.Any(node => node.System == System && node.IsAlive))
                 throw new IOException("The simulated database refuses the calls of a node that has ended.");
             return Database.IsAvailable
                 ? Task.FromResult(command())

@@ -23,12 +23,18 @@ internal sealed class MemoryJournals(SimulatedNetwork network)
     public static Config Apply(Config config)
     {
         var plugins = ConfigSections.With(config, "class").Where(plugin => TestKitInternals.IsMemoryJournal(plugin.Value));
-        var paths = plugins.Select(plugin => plugin.Path).Concat(config.HasPath($"{Default}.class") ? [] : [Default]);
-        var sections =
-            paths.Select(path => $"{path} {{ class = \"{Watched}\", {IsChosen} = {(HasChosen(path) ? "on" : "off")} }}");
-        return ConfigurationFactory.ParseString(string.Join('\n', sections)).WithFallback(config);
+        List<string> paths = [.. plugins.Select(plugin => plugin.Path)];
 
-        bool HasChosen(string path) => path != Default || config.HasPath("akka.persistence.journal.plugin");
+        // Akka.Persistence only adds its own defaults later.
+        if (!config.HasPath($"{Default}.class"))
+            paths.Add(Default);
+        return ConfigurationFactory.ParseString(string.Join('\n', paths.Select(SectionOf))).WithFallback(config);
+
+        string SectionOf(string path)
+        {
+            var isChosen = path != Default || config.HasPath("akka.persistence.journal.plugin");
+            return $"{path} {{ class = \"{Watched}\", {IsChosen} = {(isChosen ? "on" : "off")} }}";
+        }
     }
 
     public void OnWrite(string plugin, string id, ActorSystem system, IActorRef writer, long sequenceNr) =>
@@ -47,16 +53,22 @@ internal sealed class MemoryJournals(SimulatedNetwork network)
             return null;
         if (network.Nodes.FirstOrDefault(one => one.System == system) is not { } node)
             return null;
-        return writes.Any(write => write.Value.SequenceNr > found && IsOfPredecessor(write.Key, write.Value.Writer))
-            ? $"'{id}' has lost its events, because {plugin} has only kept them in the memory of another process. "
-                + "Call network.CreateDatabase() before you create the first node."
-            : null;
+        var isLost = writes.Any(write => write.Value.SequenceNr > found && IsOfPredecessor(write.Key, write.Value.Writer));
+        if (!isLost)
+            return null;
+        return $"'{id}' has lost its events, because {plugin} has only kept them in the memory of another process. "
+            + "Call network.CreateDatabase() before you create the first node.";
 
         bool IsOfPredecessor(ActorSystem other, IActorRef writer)
         {
-            var hasEnded = !network.Nodes.Any(one => one.System == other && one.IsRunning) || TestKitInternals.HasStopped(writer);
-            var isSamePlace = node.HasCluster || TransportName(other) == TransportName(system);
-            return other != system && other.Name == system.Name && isSamePlace && hasEnded;
+            if (other == system || other.Name != system.Name)
+                return false;
+
+            // Without a cluster, an actor can't move to another node.
+            if (!node.HasCluster && TransportName(other) != TransportName(system))
+                return false;
+            var isRunning = network.Nodes.Any(one => one.System == other && one.IsAlive);
+            return !isRunning || TestKitInternals.HasStopped(writer);
         }
 
         static string? TransportName(ActorSystem of) =>

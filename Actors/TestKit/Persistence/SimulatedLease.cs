@@ -8,7 +8,8 @@ internal static class LeaseConfig
 {
     public static Config Apply(Config config) => ConfigSections.With(config, "lease-class")
         .Where(lease => TestKitInternals.IsExternalLease(lease.Value))
-        .Select(lease => ConfigurationFactory.ParseString($"{lease.Path}.lease-class = \"{ConfigSections.NameOf<SimulatedLease>()}\""))
+        .Select(lease =>
+            ConfigurationFactory.ParseString($"{lease.Path}.lease-class = \"{ConfigSections.NameOf<SimulatedLease>()}\""))
         .Aggregate(config, (rest, replaced) => replaced.WithFallback(rest));
 }
 
@@ -28,7 +29,7 @@ internal sealed class SimulatedLease(LeaseSettings settings, ExtendedActorSystem
     private TimeoutSettings Times => Settings.TimeoutSettings;
 
     private bool ReachesStore => _network.Leases.IsAvailable
-        && _network.Nodes.FirstOrDefault(node => node.System == system) is { IsRunning: true, Network.Host.IsIsolated: false };
+        && _network.Nodes.FirstOrDefault(node => node.System == system) is { IsAlive: true, Network.Host.IsIsolated: false };
 
     public override bool CheckLease() => _renewals is not null;
 

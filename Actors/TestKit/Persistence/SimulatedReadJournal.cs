@@ -43,7 +43,8 @@ internal sealed class SimulatedReadJournal :
     public Source<EventEnvelope, NotUsed> EventsByPersistenceId(string persistenceId, long fromSequenceNr, long toSequenceNr) =>
         ById(persistenceId, fromSequenceNr, toSequenceNr, isLive: fromSequenceNr <= toSequenceNr && toSequenceNr > 0);
 
-    public Source<EventEnvelope, NotUsed> CurrentEventsByPersistenceId(string persistenceId, long fromSequenceNr, long toSequenceNr) =>
+    public Source<EventEnvelope, NotUsed> CurrentEventsByPersistenceId(
+        string persistenceId, long fromSequenceNr, long toSequenceNr) =>
         ById(persistenceId, fromSequenceNr, toSequenceNr, isLive: false);
 
     public Source<EventEnvelope, NotUsed> EventsByTag(string tag, Offset offset) =>
@@ -54,7 +55,8 @@ internal sealed class SimulatedReadJournal :
 
     public Source<EventEnvelope, NotUsed> AllEvents(Offset offset) => Rows(_ => true, offset, isLive: true).SelectMany(Adapt);
 
-    public Source<EventEnvelope, NotUsed> CurrentAllEvents(Offset offset) => Rows(_ => true, offset, isLive: false).SelectMany(Adapt);
+    public Source<EventEnvelope, NotUsed> CurrentAllEvents(Offset offset) =>
+        Rows(_ => true, offset, isLive: false).SelectMany(Adapt);
 
     private static Source<string, NotUsed> IdsOf(Source<Row, NotUsed> rows) => rows.StatefulSelectMany<Row, string, NotUsed>(() =>
     {
@@ -63,7 +65,8 @@ internal sealed class SimulatedReadJournal :
     });
 
     private static IEnumerable<Row> After(long offset, string id, Table table) =>
-        table.Events.Skip(table.Events.FindLastIndex(stored => stored.Offset <= offset) + 1).Select(stored => new Row(id, stored));
+        table.Events.Skip(table.Events.FindLastIndex(stored => stored.Offset <= offset) + 1).Select(stored =>
+            new Row(id, stored));
 
     private Source<EventEnvelope, NotUsed> ById(string id, long from, long to, bool isLive) =>
         Rows(row => row.Id == id && row.Event.SequenceNr >= from, Offset.NoOffset(), isLive)
@@ -99,7 +102,8 @@ internal sealed class SimulatedReadJournal :
         var stored = row.Event;
         var payload = stored.Payload.Read(_database.System);
         return _adapters.Get(payload.GetType()).FromJournal(payload, stored.Manifest).Events.Select(adapted =>
-            new EventEnvelope(new Sequence(stored.Offset), row.Id, stored.SequenceNr, adapted, stored.Timestamp, [.. stored.Tags]));
+            new EventEnvelope(
+                new Sequence(stored.Offset), row.Id, stored.SequenceNr, adapted, stored.Timestamp, [.. stored.Tags]));
     }
 
     private sealed record Row(string Id, StoredEvent Event);

@@ -47,12 +47,13 @@ internal sealed class ApplicationClock(SimulatedClock clock) : TimeProvider
         return timer;
     }
 
+    public bool IsOwn(ITimer? timer) => clock.IsOwn(timer is ProcessTimer ofProcess ? ofProcess.Alarm : timer);
+
     /// <summary>It waits while its process is paused, and ends with it.</summary>
     private sealed class ProcessTimer : ITimer
     {
         private readonly NodeProcess _process;
         private readonly Action _callback;
-        private readonly ITimer _alarm;
         private bool _isWaiting;
         private volatile bool _isDisposed;
 
@@ -60,15 +61,17 @@ internal sealed class ApplicationClock(SimulatedClock clock) : TimeProvider
         {
             _process = process;
             _callback = callback;
-            _alarm = clock.CreateTimer(OnDue, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            Alarm = clock.CreateTimer(OnDue, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         }
 
-        public bool Change(TimeSpan dueTime, TimeSpan period) => _alarm.Change(dueTime, period);
+        public ITimer Alarm { get; }
+
+        public bool Change(TimeSpan dueTime, TimeSpan period) => Alarm.Change(dueTime, period);
 
         public void Dispose()
         {
             _isDisposed = true;
-            _alarm.Dispose();
+            Alarm.Dispose();
         }
 
         public ValueTask DisposeAsync()

@@ -9,7 +9,7 @@ namespace ActorUdp.TestKit.Processes;
 /// Moves the timeouts of a node's calls of <c>Ask</c> to the virtual clock. Akka starts a real timer for each. If Akka is
 /// rewritten, only the test's own calls need this. Thread-safe.
 /// </summary>
-internal sealed class AskTimeouts(NodeProcess process, TimeProvider clock, TimeSpan patience)
+internal sealed class AskTimeouts(NodeProcess process, TimeProvider clock, TimeSpan realTimeLimit)
 {
     private readonly ConcurrentDictionary<string, IInternalActorRef> _callers = TestKitInternals.CallersOf(process.System!);
     private readonly ConcurrentDictionary<string, CancellationTokenSource?> _known = [];
@@ -74,7 +74,7 @@ internal sealed class AskTimeouts(NodeProcess process, TimeProvider clock, TimeS
         {
             // The real timer remains, so that a test fails if it awaits the answer without advancing the time.
             _known[name] = source;
-            UnlessAnswered(() => source.CancelAfter(timeout > patience ? timeout : patience));
+            UnlessAnswered(() => source.CancelAfter(timeout > realTimeLimit ? timeout : realTimeLimit));
             timer = clock.CreateTimer(_ => Expire(source), null, timeout, Timeout.InfiniteTimeSpan);
         }
         process.Post(() => answer.ContinueWith(Forget, TaskScheduler.Default), isOfLibrary: true);

@@ -60,8 +60,9 @@ internal static class HostConfig
         {
             if (Address.TryParse(seed, out var address) && address.System != system)
             {
-                network.Noted.Add($"The actor system is named '{system}', but its seed node is {seed}. A real node can't join there. "
-                    + "The network has replaced the seed nodes.");
+                network.Noted.Add(
+                    $"The actor system is named '{system}', but its seed node is {seed}. A real node can't join there. "
+                        + "The network has replaced the seed nodes.");
             }
         }
     }

@@ -17,6 +17,7 @@ internal sealed class HostedNode
     private HostNetwork? _sockets;
     private SimulatedNode? _node;
     private bool _hasSystem;
+    private volatile bool _isFailureSeen;
 
     public HostedNode(SimulatedNetwork network, VirtualTime time, string name)
     {
@@ -49,6 +50,23 @@ internal sealed class HostedNode
     /// <summary>The unhandled exception that has ended the host, or is ending it.</summary>
     public Exception? Failure { get; set; }
 
+    /// <summary>Whether an exception has ended the host, and nothing has told the test.</summary>
+    public bool HasMissedFailure
+    {
+        get
+        {
+            var isThrownByStart = Started.IsFaulted && !TaskInternals.IsUnobserved(Started);
+            return Failure is not null && !_isFailureSeen && !isThrownByStart;
+        }
+    }
+
+    /// <summary>Call when the test learns of the host's failure or of its end, if there is one.</summary>
+    public void OnFailureSeen()
+    {
+        if (Failure is not null)
+            _isFailureSeen = true;
+    }
+
     /// <summary>Builds the application, and lets it start as far as it gets while the clock stands still.</summary>
     public SimulatedNode Start()
     {
@@ -65,6 +83,7 @@ internal sealed class HostedNode
         }
         catch
         {
+            OnFailureSeen();
             Kill();
             throw;
         }
@@ -79,10 +98,11 @@ internal sealed class HostedNode
         _hasSystem = true;
         TestKitInternals.Asks.Require("Use real time, or upgrade ActorUdp.");
         TestKitInternals.Hosts.Require("Use CreateNode without a start function, or upgrade ActorUdp.");
-        _node = _network.Add(new(Name, system, _sockets!, () => _network.StartHost(Name, Build!)) { Host = this, Process = Process });
+        _node = _network.Add(
+            new(Name, system, _sockets!, () => _network.StartHost(Name, Build!)) { Host = this, Process = Process });
         if (!_network.StartsAkkaAlone(Name))
             _node.Open(Process);
-        Process.Asks = new(Process, _time.Clock, _network.Patience);
+        Process.Asks = new(Process, _time.Clock, _network.RealTimeLimit);
     }
 
     public Task Stop()
@@ -170,7 +190,8 @@ internal sealed class HostedNode
             return;
         }
         var reason = CoordinatedShutdown.Get(Process.System).ShutdownReason?.GetType().Name;
-        _network.Story.Add(IsStopping ? $"{Name} has stopped" : $"{Name} has stopped by itself ({reason ?? "its application has ended"})");
+        _network.Story.Add(
+            IsStopping ? $"{Name} has stopped" : $"{Name} has stopped by itself ({reason ?? "its application has ended"})");
         Kill();
     }
 }

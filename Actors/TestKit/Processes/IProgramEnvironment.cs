@@ -30,7 +30,9 @@ internal interface IProgramEnvironment
     /// <summary>Creates the actor system of the program. Null: Akka.Hosting calls, and its set-up is simulated already.</summary>
     ActorSystem? CreateSystem(string name, Akka.Actor.Setup.ActorSystemSetup setup);
 
-    /// <summary>Blocks the entry point until a condition holds, while virtual time passes. False: other code has called.</summary>
+    /// <summary>
+    /// Blocks the entry point until a condition holds, while virtual time passes. False: other code has called.
+    /// </summary>
     bool TryWait(Func<bool> until);
 
     /// <summary>Ends the program. Returns the exception that ends the calling code.</summary>

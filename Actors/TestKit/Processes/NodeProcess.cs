@@ -104,19 +104,32 @@ internal sealed class NodeProcess
     public Task Call(string node, Func<Task> code)
     {
         var result = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task? ofCode = null;
+        _time.Calls.OnBegun(result.Task);
         Ending += Abort;
         if (EndsWithSystem)
             System!.WhenTerminated.ContinueWith(_ => Abort(), TaskScheduler.Default);
         _time.Alone(() => Post(() => CallAsync().ContinueWith(Finish, TaskScheduler.Default)));
         return result.Task;
 
-        async Task CallAsync() => await code().ConfigureAwait(true);
+        async Task CallAsync()
+        {
+            ofCode = code();
+            await new UnobservedWait(ofCode);
+        }
 
-        void Abort() => result.TrySetException(new InvalidOperationException($"'{node}' has ended before the code of Run did."));
+        void Abort()
+        {
+            _time.Calls.OnEnded(result.Task);
+            result.TrySetException(new InvalidOperationException($"'{node}' has ended before the code of Run did."));
+        }
 
         void Finish(Task task)
         {
             Ending -= Abort;
+            _time.Calls.OnEnded(result.Task);
+            if (task.IsFaulted && !result.Task.IsCompleted)
+                _time.Calls.OnFailed(System is null ? "RunClient" : $"Run on '{node}'", result.Task, ofCode);
             result.TrySetFromTask(task);
         }
     }
@@ -151,7 +164,8 @@ internal sealed class NodeProcess
     public void Post(Action action, bool isOfLibrary = false) => _time.Turns.Continue(() => Dispatch(action, isOfLibrary));
 
     /// <summary>Runs code of a library in a later turn, when a dispatcher may run.</summary>
-    public void PostOn(string dispatcher, Action action) => _time.Turns.Continue(() => Dispatch(action, isOfLibrary: true, dispatcher));
+    public void PostOn(string dispatcher, Action action) =>
+        _time.Turns.Continue(() => Dispatch(action, isOfLibrary: true, dispatcher));
 
     /// <summary>Runs code when nothing else is left to do at this moment.</summary>
     public void PostAtRest(Action action) => _time.Turns.ContinueWhen(() => true, () => Dispatch(action, isOfLibrary: false));
@@ -197,7 +211,10 @@ internal sealed class NodeProcess
 
     private static void OnChanged(AsyncLocalValueChangedArgs<NodeProcess?> change)
     {
-        if (change is { ThreadContextChanged: true, CurrentValue: { } process } && !_isInspecting)
+        if (!change.ThreadContextChanged || _isInspecting || Turns.HasThread)
+            return;
+        ThreadVisit.End();
+        if (change.CurrentValue is { } process)
             Escapes.OnThread(process);
     }
 }

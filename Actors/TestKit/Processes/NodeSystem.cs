@@ -3,7 +3,9 @@ using Akka.Actor.Setup;
 
 namespace ActorUdp.TestKit.Processes;
 
-/// <summary>The actor system of a process: it turns the application's set-up into a simulated one, and acts on SIGTERM as Akka does.</summary>
+/// <summary>
+/// The actor system of a process: it turns the application's set-up into a simulated one, and acts on SIGTERM as Akka does.
+/// </summary>
 internal sealed class NodeSystem(SimulatedNetwork network, HostedNode node)
 {
     /// <summary>Whether the application's configuration lets Akka handle the signal.</summary>

@@ -3,7 +3,9 @@ using ActorUdp.TestKit.Processes;
 
 namespace ActorUdp.TestKit.Rewritten;
 
-/// <summary>Notes each <c>Ask</c> of an application, if its network has a <see cref="RequestLog"/>. All other overloads call this one.</summary>
+/// <summary>
+/// Notes each <c>Ask</c> of an application, if its network has a <see cref="RequestLog"/>. All other overloads call this one.
+/// </summary>
 [Replaces(typeof(Futures))]
 internal static class AskCalls
 {
@@ -18,7 +20,13 @@ internal static class AskCalls
         // A client has no actor system, so Akka asks nothing there.
         var isOfApplication = process.System is null || Discards.IsOfApplication(type);
         if (isOfApplication && log.Begin($"Ask {type.Name}", process) is { } request)
-            answer.ContinueWith(_ => End(request, answer), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        {
+            answer.ContinueWith(
+                _ => End(request, answer),
+                CancellationToken.None,
+                TaskContinuationOptions.ExecuteSynchronously,
+                TaskScheduler.Default);
+        }
         return answer;
     }
 

@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using ActorUdp.TestKit.Processes;
+using ActorUdp.TestKit.Search;
 using ActorUdp.TestKit.Time;
 
 namespace ActorUdp.TestKit.Rewritten;
@@ -46,15 +47,15 @@ internal static partial class Escapes
     /// <summary>Follows such a call.</summary>
     public static void EndInput() => _input.Value = null;
 
-    /// <summary>Call when a thread begins to run the code of a process.</summary>
+    /// <summary>Call when a thread without the turn enters the context of a process.</summary>
     public static void OnThread(NodeProcess process)
     {
-        if (Turns.HasThread || IsHelperThread())
+        if (IsHelperThread())
             return;
         if (_input.Value is { } caller)
             process.Warnings.AddEscape("waits for real I/O", PlaceOf(caller));
         else
-            process.Warnings.AddEscape($"runs on the real thread '{Thread.CurrentThread.Name}'", place: null);
+            ThreadVisit.Begin(process.Warnings);
     }
 
     // They only print, or wait for a change of a file.
@@ -77,13 +78,19 @@ internal static partial class Escapes
             return null;
 
         // The compiler puts async methods and lambdas into nested types, and keeps the method's name in angle brackets.
-        var name = WrittenName().Match(method.Name + type.Name) is { Success: true } written ? written.Groups[1].Value : method.Name;
-        while (type.DeclaringType is { } outer && (type.IsDefined(typeof(CompilerGeneratedAttribute)) || type.Name.StartsWith('<')))
+        var name = WrittenName().Match(method.Name + type.Name) is { Success: true } written
+            ? written.Groups[1].Value
+            : method.Name;
+        while (type.DeclaringType is { } outer
+            && (type.IsDefined(typeof(CompilerGeneratedAttribute)) || type.Name.StartsWith('<')))
+        {
             type = outer;
+        }
         return $"{type.FullName}.{name}";
     }
 
-    [GeneratedRegex(@"^(System(\..*)?|Akka|Akka\.(Remote|Cluster|Persistence|Streams|Hosting)|ActorUdp(\.Remote|\.TestKit\.Hosting)?|Microsoft\.Extensions\..*)$")]
+    [GeneratedRegex(@"^(System(\..*)?|Akka|Akka\.(Remote|Cluster|Persistence|Streams|Hosting)"
+        + @"|ActorUdp(\.Remote|\.TestKit\.Hosting)?|Microsoft\.Extensions\..*)$")]
     private static partial Regex Platform();
 
     [GeneratedRegex(@"<([\w.]+)>")]

@@ -34,9 +34,10 @@ internal static class FileCalls
         ? AtOnce(() => File.WriteAllText(InFolder(path), text))
         : File.WriteAllTextAsync(path, text, token);
 
-    public static Task WriteAllTextAsync(string path, string? text, Encoding encoding, CancellationToken token) => IsSimulated(token)
-        ? AtOnce(() => File.WriteAllText(InFolder(path), text, encoding))
-        : File.WriteAllTextAsync(path, text, encoding, token);
+    public static Task WriteAllTextAsync(string path, string? text, Encoding encoding, CancellationToken token) =>
+        IsSimulated(token)
+            ? AtOnce(() => File.WriteAllText(InFolder(path), text, encoding))
+            : File.WriteAllTextAsync(path, text, encoding, token);
 
     public static Task WriteAllBytesAsync(string path, byte[] bytes, CancellationToken token) => IsSimulated(token)
         ? AtOnce(() => File.WriteAllBytes(InFolder(path), bytes))
@@ -54,10 +55,14 @@ internal static class FileCalls
         ? AtOnce(() => File.AppendAllLines(InFolder(path), lines))
         : File.AppendAllLinesAsync(path, lines, token);
 
-    /// <summary>Makes a relative path one in the working directory of the calling program. Rewritten code calls it for each path.</summary>
+    /// <summary>
+    /// Makes a relative path one in the working directory of the calling program. Rewritten code calls it for each path.
+    /// </summary>
     [return: NotNullIfNotNull(nameof(path))]
     internal static string? InFolder(string? path) =>
-        !string.IsNullOrEmpty(path) && NodeProcess.Current?.Environment is { } program ? Path.Combine(program.Folder, path) : path;
+        !string.IsNullOrEmpty(path) && NodeProcess.Current?.Environment is { } program
+            ? Path.Combine(program.Folder, path)
+            : path;
 
     // With a cancelled token, .NET does nothing.
     private static bool IsSimulated(CancellationToken token) => NodeProcess.Current is not null && !token.IsCancellationRequested;

@@ -19,7 +19,9 @@ internal static class HttpClientCalls
     }
 }
 
-/// <summary>A handler without a propagator doesn't announce its requests, so the firewall wouldn't see them. Loggers use such handlers.</summary>
+/// <summary>
+/// A handler without a propagator doesn't announce its requests, so the firewall wouldn't see them. Loggers use such handlers.
+/// </summary>
 [Replaces(typeof(SocketsHttpHandler))]
 internal static class HttpHandlerCalls
 {

@@ -10,10 +10,12 @@ internal static class ParallelCalls
     public static Task ForEachAsync<T>(IEnumerable<T> items, Func<T, CancellationToken, ValueTask> body) =>
         ForEachAsync(items, CancellationToken.None, body);
 
-    public static Task ForEachAsync<T>(IEnumerable<T> items, CancellationToken token, Func<T, CancellationToken, ValueTask> body) =>
+    public static Task ForEachAsync<T>(
+        IEnumerable<T> items, CancellationToken token, Func<T, CancellationToken, ValueTask> body) =>
         ForEachAsync(items, new ParallelOptions { CancellationToken = token }, body);
 
-    public static Task ForEachAsync<T>(IEnumerable<T> items, ParallelOptions options, Func<T, CancellationToken, ValueTask> body) =>
+    public static Task ForEachAsync<T>(
+        IEnumerable<T> items, ParallelOptions options, Func<T, CancellationToken, ValueTask> body) =>
         Parallel.ForEachAsync(items, InTurn(options), body);
 
     public static Task ForEachAsync<T>(IAsyncEnumerable<T> items, Func<T, CancellationToken, ValueTask> body) =>

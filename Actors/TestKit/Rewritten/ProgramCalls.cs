@@ -24,8 +24,10 @@ internal static class ProgramCalls
 internal static class BuilderHooks
 {
     /// <summary>Gets the argument of a call that creates a builder of hosts, and returns the one to use.</summary>
-    public static object? BeforeBuilder(object? arguments) => NodeProcess.Current?.Environment?.CompleteArguments(arguments) ?? arguments;
+    public static object? BeforeBuilder(object? arguments) =>
+        NodeProcess.Current?.Environment?.CompleteArguments(arguments) ?? arguments;
 
     /// <summary>Follows each call that returns a builder of configurations.</summary>
-    public static void AfterConfiguration(object? configuration) => NodeProcess.Current?.Environment?.OverrideSettings(configuration);
+    public static void AfterConfiguration(object? configuration) =>
+        NodeProcess.Current?.Environment?.OverrideSettings(configuration);
 }

@@ -5,8 +5,8 @@ namespace ActorUdp.TestKit.Rewritten;
 /// simulation, each must do what the original does.
 /// </summary>
 /// <remarks>
-/// A replacement has the name and the parameters of the original. For an instance method, the object comes first. A constructor is
-/// called <c>New</c>, and the accessors of a member X are <c>GetX</c>, <c>SetX</c>, <c>AddX</c> and <c>RemoveX</c>. The type's
+/// A replacement has the name and the parameters of the original. For an instance method, the object comes first. A constructor
+/// is called <c>New</c>, and the accessors of a member X are <c>GetX</c>, <c>SetX</c>, <c>AddX</c> and <c>RemoveX</c>. The type's
 /// generic parameters come before the method's.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Class, AllowMultiple = true)]

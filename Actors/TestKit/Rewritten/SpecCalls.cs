@@ -1,6 +1,4 @@
-using ActorUdp.Protocol;
 using ActorUdp.TestKit.Limits;
-using ActorUdp.TestKit.Time;
 
 namespace ActorUdp.TestKit.Rewritten;
 
@@ -9,18 +7,24 @@ internal static class SpecCalls
 {
     public static DateTime GetUtcNow() => SpecClock.UtcNow;
 
-    /// <summary>The pause between two checks of a condition passes in both times, because it may depend on either.</summary>
-    public static Task Pause(TimeSpan pause, CancellationToken token) =>
-        SpecClock.IsOfTest && SpecClock.Current is { } time ? PauseBoth(time, pause, token) : Task.Delay(pause, token);
-
-    private static async Task PauseBoth(VirtualTime time, TimeSpan pause, CancellationToken token)
+    /// <summary>Follows each look at the clock by a method that checks a condition repeatedly.</summary>
+    /// <param name="now">What the clock shows.</param>
+    /// <param name="stop">When the method gives up. Zero: this is its first look.</param>
+    /// <param name="limit">The method's limit.</param>
+    /// <returns>The time that the method sees. It stands still until the limit is up.</returns>
+    public static TimeSpan NowOfCheck(TimeSpan now, TimeSpan stop, TimeSpan limit)
     {
-        using (time.Spec.Begin(isWait: true))
+        if (stop == TimeSpan.Zero)
         {
-            var end = time.Clock.Now + MonotonicNanos.ToNanos(pause);
-            await Task.Delay(pause, token).ConfigureAwait(false);
-            if (!time.IsDisposed)
-                await time.AdvanceIfFree(end, () => false).ConfigureAwait(false);
+            RepeatedCheck.Begin(limit);
+            return now;
         }
+        if (RepeatedCheck.Current is not { } check)
+            return now;
+        return check.IsOver ? stop + TimeSpan.FromTicks(1) : stop - limit;
     }
+
+    /// <summary>The pause between two checks of a condition.</summary>
+    public static Task Pause(TimeSpan pause, CancellationToken token) =>
+        RepeatedCheck.Current?.PauseAsync(pause, token) ?? Task.Delay(pause, token);
 }

@@ -13,7 +13,8 @@ internal static class SystemCalls
         TryCreate(name, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config ?? Config.Empty)))
         ?? ActorSystem.Create(name, config);
 
-    public static ActorSystem Create(string name, ActorSystemSetup setup) => TryCreate(name, setup) ?? ActorSystem.Create(name, setup);
+    public static ActorSystem Create(string name, ActorSystemSetup setup) =>
+        TryCreate(name, setup) ?? ActorSystem.Create(name, setup);
 
     private static ActorSystem? TryCreate(string name, ActorSystemSetup setup)
     {

@@ -8,7 +8,8 @@ internal static class PeriodicTimerCalls
 {
     public static PeriodicTimer New(TimeSpan period) => New(period, AmbientClock.Simulated ?? TimeProvider.System);
 
-    [SuppressMessage("Usage", "CA1816", Justification = "The finalizer would end a wait, and so continue the code of a crashed node.")]
+    [SuppressMessage(
+        "Usage", "CA1816", Justification = "The finalizer would end a wait, and so continue the code of a crashed node.")]
     public static PeriodicTimer New(TimeSpan period, TimeProvider clock)
     {
         var timer = new PeriodicTimer(period, clock);

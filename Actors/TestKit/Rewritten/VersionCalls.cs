@@ -21,7 +21,9 @@ internal static class VersionCalls
     }
 }
 
-/// <summary>The versions of one network. They also stay above those that its test has made outside the nodes. Thread-safe.</summary>
+/// <summary>
+/// The versions of one network. They also stay above those that its test has made outside the nodes. Thread-safe.
+/// </summary>
 internal sealed class VersionCounter
 {
     private static long _latestOutside;

@@ -48,7 +48,8 @@ internal static class WaitCalls
     internal static void TryWaitForEver() => TryWait(() => false);
 
     /// <summary>Returns false if the condition doesn't hold, and the caller isn't the entry point of a program.</summary>
-    private static bool TryWait(Func<bool> until) => NodeProcess.Current?.Environment is { } program && (until() || program.TryWait(until));
+    private static bool TryWait(Func<bool> until) =>
+        NodeProcess.Current?.Environment is { } program && (until() || program.TryWait(until));
 
     private static bool IsSet(WaitHandle handle) => !handle.SafeWaitHandle.IsClosed && handle.WaitOne(0);
 }

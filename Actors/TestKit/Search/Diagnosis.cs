@@ -1,6 +1,8 @@
 namespace ActorUdp.TestKit.Search;
 
-/// <summary>Says what is known about the nodes of a network when a test has waited in vain. The text has at most 40 lines.</summary>
+/// <summary>
+/// Says what is known about the nodes of a network when a test has waited in vain. The text has at most 40 lines.
+/// </summary>
 internal static class Diagnosis
 {
     private const int MaximumNodes = 10;
@@ -20,9 +22,11 @@ internal static class Diagnosis
         if (!network.IsSearched)
         {
             AddPart(lines, "The last events:", network.Story.Last(MaximumEvents));
-            lines.Add(FormattableString.Invariant($"The seed is {network.Seed}, and the time {network.Elapsed.TotalSeconds:0.000} s."));
+            lines.Add(
+                FormattableString.Invariant($"The seed is {network.Seed}, and the time {network.Elapsed.TotalSeconds:0.000} s."));
         }
-        lines.AddRange(Limit([.. network.Warnings.Select(warning => $"Warning: {warning.ReplaceLineEndings(" ")}")], MaximumWarnings));
+        lines.AddRange(
+            Limit([.. network.Warnings.Select(warning => $"Warning: {warning.ReplaceLineEndings(" ")}")], MaximumWarnings));
         if (network.FindFailure() is { } failure)
             lines.Add(failure.Message.ReplaceLineEndings(" "));
         return string.Join('\n', lines);
@@ -39,7 +43,7 @@ internal static class Diagnosis
 
     private static string StateOf(SimulatedNode node)
     {
-        if (!node.IsRunning)
+        if (!node.IsAlive)
             return $"{node.Name} has ended";
         var state = node.HasCluster ? Membership.Describe(node) : $"{node.Name} runs";
         string?[] remarks =

@@ -55,7 +55,7 @@ internal sealed class Lives(SimulatedNetwork network)
             lives.RemoveAll(life => life.Node == node || life.Actor.IsTerminated);
             if (starts)
             {
-                foreach (var (_, earlier) in lives.Where(life => life.Node.IsRunning && node.IsRunning))
+                foreach (var (_, earlier) in lives.Where(life => life.Node.IsAlive && node.IsAlive))
                 {
                     var isDueToPause = earlier.IsPaused || earlier.HasOverslept || node.HasOverslept;
                     Report(new(path, earlier, node, network.Elapsed, isDueToPause));

@@ -11,7 +11,7 @@ internal static class MissingRoles
 
     /// <summary>Returns a sentence for each role.</summary>
     public static string[] Of(SimulatedNetwork network) =>
-        network.Nodes.Where(node => node.IsRunning && node.HasCluster).ToArray() is [_, ..] members ? Of(members) : [];
+        network.Nodes.Where(node => node.IsAlive && node.HasCluster).ToArray() is [_, ..] members ? Of(members) : [];
 
     // A method of its own, because it needs Akka.Cluster.
     private static string[] Of(SimulatedNode[] members)

@@ -43,7 +43,7 @@ internal sealed class RandomFaults
         }
     }
 
-    private IEnumerable<string> Running => _network.Nodes.Where(node => node.IsRunning).Select(node => node.Name);
+    private IEnumerable<string> Running => _network.Nodes.Where(node => node.IsAlive).Select(node => node.Name);
 
     public async Task Run(int count)
     {
@@ -97,7 +97,7 @@ internal sealed class RandomFaults
     {
         if (losesMachine)
             _network.Isolate(victim);
-        if (_network[victim].IsRunning)
+        if (_network[victim].IsAlive)
             await _network.Crash(victim).ConfigureAwait(false);
     }
 
@@ -111,7 +111,7 @@ internal sealed class RandomFaults
                 _network.Alone(() => _network.BeginShutdown(_network[victim]));
                 await Last(Draw((0, 3)), victim, FaultKinds.Crash | FaultKinds.Database).ConfigureAwait(false);
             }
-            if (_network[victim].IsRunning)
+            if (_network[victim].IsAlive)
                 await _network.Stop(victim).ConfigureAwait(false);
             await _network.Advance(Draw((0, 3))).ConfigureAwait(false);
             await Recover().ConfigureAwait(false);
@@ -127,7 +127,7 @@ internal sealed class RandomFaults
 
         Task Hold()
         {
-            if (_network[victim].IsRunning)
+            if (_network[victim].IsAlive)
                 (blocksPool ? (Action<string>)_network.Block : _network.Pause)(victim);
             return Task.CompletedTask;
         }
@@ -219,10 +219,11 @@ internal sealed class RandomFaults
             _network.ThrowIfFailed();
             if (_network.Elapsed >= end)
             {
-                var problem = $"The cluster isn't complete after {_longestRecovery} without faults: {Membership.WhyNotReady(late)}";
+                var problem =
+                    $"The cluster isn't complete after {_longestRecovery} without faults: {Membership.WhyNotReady(late)}";
                 throw new TimeoutException(Diagnosis.Of(_network, problem));
             }
-            foreach (var name in _hosts.Where(name => !_network[name].IsRunning))
+            foreach (var name in _hosts.Where(name => !_network[name].IsAlive))
                 await _network.Restart(name).ConfigureAwait(false);
             await _network.Advance(_checkInterval).ConfigureAwait(false);
         }

@@ -8,11 +8,11 @@ namespace ActorUdp.TestKit.Search;
 internal sealed record SeedRun(int Seed, SeedFailure? Failure, string[] Warnings, Course Course)
 {
     // Each seed starts many nodes, and other tests may use the same cores.
-    private static readonly TimeSpan _patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan _realTimeLimit = TimeSpan.FromMinutes(2);
 
     public static async Task<SeedRun> Of(Func<SimulatedNetwork, Task> test, int seed, SearchMode mode)
     {
-        var network = new SimulatedNetwork(seed, SimulatedTime.Virtual, _patience)
+        var network = new SimulatedNetwork(seed, SimulatedTime.Virtual, _realTimeLimit)
         {
             IsThorough = mode.IsThorough,
             IsAkkaAlone = mode.IsAkkaAlone,
@@ -30,7 +30,7 @@ internal sealed record SeedRun(int Seed, SeedFailure? Failure, string[] Warnings
         async Task TestAsync()
         {
             await test(network).ConfigureAwait(false);
-            network.ThrowIfClientHasFailed();
+            network.ThrowIfTestIsMistaken();
         }
     }
 
@@ -45,7 +45,9 @@ internal sealed record SeedRun(int Seed, SeedFailure? Failure, string[] Warnings
             var when = second == 0 ? "while the nodes start" : $"after {second} s of virtual time";
             return $"Seed {Seed} doesn't repeat: two runs differ {when}. {cause}";
         }
-        return Failure is null == other.Failure is null ? null : $"Seed {Seed} doesn't repeat: only one of two runs fails. {cause}";
+        return Failure is null == other.Failure is null
+            ? null
+            : $"Seed {Seed} doesn't repeat: only one of two runs fails. {cause}";
     }
 
     private static async Task<SeedFailure?> Try(SimulatedNetwork network, Func<Task> step)

@@ -61,7 +61,12 @@ internal sealed partial class Story(SimulatedNetwork network)
     public void AddDeadLetter(string node, DeadLetter letter)
     {
         if (Discards.ContentOf(letter.Message, letter.Recipient)?.GetType().Name is { } type)
-            Add(() => $"{node} has a dead letter: {type} to {letter.Recipient.Path.ToStringWithoutAddress()}", "dead letters", type);
+        {
+            Add(
+                () => $"{node} has a dead letter: {type} to {letter.Recipient.Path.ToStringWithoutAddress()}",
+                "dead letters",
+                type);
+        }
     }
 
     /// <summary>The latest lines, the oldest first.</summary>

@@ -11,7 +11,8 @@ internal static class Victims
         var unfit = victims.Except(hosts, StringComparer.OrdinalIgnoreCase);
         if (victims is not [] && !unfit.Any())
             return null;
-        return "Faults need running nodes that start their actors again: use CreateProgram, CreateHost, or CreateNode with a start "
-            + $"function. Victims: [{string.Join(", ", victims)}]. Such nodes: [{string.Join(", ", hosts)}].";
+        return "Faults need running nodes that start their actors again: use CreateProgram, CreateHost, "
+            + $"or CreateNode with a start function. Victims: [{string.Join(", ", victims)}]. "
+            + $"Such nodes: [{string.Join(", ", hosts)}].";
     }
 }

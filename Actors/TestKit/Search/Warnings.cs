@@ -9,6 +9,7 @@ internal sealed class Warnings
 
     private readonly Lock _lock = new();
     private readonly SortedSet<string> _texts = new(StringComparer.Ordinal);
+    private readonly List<ThreadVisit> _visits = [];
     private string? _unplacedEscape;
     private bool _hasPlacedEscape;
 
@@ -16,6 +17,13 @@ internal sealed class Warnings
     {
         get
         {
+            // A visit that is still open soon shows whether it is an escape.
+            foreach (var visit in OpenVisits())
+            {
+                SpinWait.SpinUntil(() => !visit.MayBePassage || !OpenVisits().Contains(visit));
+                if (OpenVisits().Contains(visit))
+                    AddEscape(visit.What, place: null);
+            }
             lock (_lock)
                 return _hasPlacedEscape || _unplacedEscape is null ? [.. _texts] : [.. _texts, _unplacedEscape];
         }
@@ -28,6 +36,18 @@ internal sealed class Warnings
             if (_texts.Count < MaximumCount)
                 _texts.Add(text);
         }
+    }
+
+    public void Add(ThreadVisit visit)
+    {
+        lock (_lock)
+            _visits.Add(visit);
+    }
+
+    public void Remove(ThreadVisit visit)
+    {
+        lock (_lock)
+            _visits.Remove(visit);
     }
 
     /// <param name="what">Completes the words "A node's code".</param>
@@ -47,5 +67,11 @@ internal sealed class Warnings
             _hasPlacedEscape = true;
             Add(text);
         }
+    }
+
+    private ThreadVisit[] OpenVisits()
+    {
+        lock (_lock)
+            return [.. _visits];
     }
 }

@@ -4,8 +4,8 @@ using ActorUdp.TestKit.Processes;
 namespace ActorUdp.TestKit.Tcp;
 
 /// <summary>
-/// Lets one task wait for a change of guarded state. It continues as a turn of its process, never within the change. Like the reader
-/// of a real socket, it needs the thread pool for that.
+/// Lets one task wait for a change of guarded state. It continues as a turn of its process, never within the change. Like the
+/// reader of a real socket, it needs the thread pool for that.
 /// </summary>
 internal sealed class Signal
 {

@@ -31,7 +31,8 @@ internal sealed class SimulatedAssociation : AssociationHandle, ITcpUser
         _maximumFrame = owner.MaximumPayloadBytes;
         _reader = owner.Reader;
         ReadHandlerSource.Task.ContinueWith(
-            listener => BeginToRead(listener.Result), default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+            listener => BeginToRead(listener.Result), default,
+            TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 
     /// <summary>Completes after the handshake, or fails with an <see cref="InvalidAssociationException"/>.</summary>
@@ -79,9 +80,14 @@ internal sealed class SimulatedAssociation : AssociationHandle, ITcpUser
     {
         _connection.Close();
         if (Opened.IsCompleted)
-            Notify(new Disassociated(error == SocketError.ConnectionReset ? DisassociateInfo.Shutdown : DisassociateInfo.Unknown));
+        {
+            Notify(
+                new Disassociated(error == SocketError.ConnectionReset ? DisassociateInfo.Shutdown : DisassociateInfo.Unknown));
+        }
         else
+        {
             _opened.TrySetException(new InvalidAssociationException($"Failed to associate with {RemoteAddress}: {error}"));
+        }
     }
 
     private void BeginToRead(IHandleEventListener listener)

@@ -4,7 +4,9 @@ using ActorUdp.Sockets;
 
 namespace ActorUdp.TestKit.Tcp;
 
-/// <summary>A simulated TCP connection, as ActorUdp's own code sees it. It fails like a <see cref="NetworkStream"/>. Thread-safe.</summary>
+/// <summary>
+/// A simulated TCP connection, as ActorUdp's own code sees it. It fails like a <see cref="NetworkStream"/>. Thread-safe.
+/// </summary>
 internal sealed class SimulatedStream(TcpMachine machine, TcpConnection connection) : Stream, ITcpConnection, ITcpUser
 {
     private readonly Queue<ReadOnlyMemory<byte>> _unread = [];
@@ -159,5 +161,6 @@ internal sealed class SimulatedStream(TcpMachine machine, TcpConnection connecti
         return total;
     }
 
-    private static IOException Failure(SocketError error) => new($"The connection has ended: {error}", new SocketException((int)error));
+    private static IOException Failure(SocketError error) =>
+        new($"The connection has ended: {error}", new SocketException((int)error));
 }

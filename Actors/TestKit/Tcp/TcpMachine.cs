@@ -6,8 +6,8 @@ using ActorUdp.TestKit.Network;
 namespace ActorUdp.TestKit.Tcp;
 
 /// <summary>
-/// The TCP of one machine. Like an operating system, it works while its process is paused, and outlives it. Its segments travel as
-/// datagrams with ports of their own, so all faults of links, NATs and firewalls apply. Hold <see cref="Lock"/> for all calls.
+/// The TCP of one machine. Like an operating system, it works while its process is paused, and outlives it. Its segments travel
+/// as datagrams with ports of their own, so all faults of links, NATs and firewalls apply. Hold <see cref="Lock"/> for all calls.
 /// </summary>
 internal sealed class TcpMachine(Fabric fabric, SimulatedHost host)
 {

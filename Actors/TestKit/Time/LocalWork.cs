@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using ActorUdp.Remote.Internals;
 
 namespace ActorUdp.TestKit.Time;
@@ -65,7 +64,16 @@ internal sealed class LocalWork : IDisposable
 
     /// <summary>Whether work continues an HTTP request. One of the test then ends at the same virtual time in each run.</summary>
     public static bool IsOfHttpClient(object work) => AssemblyOf(work)
-        is "ActorUdp.TestKit.Hosting" or "System.IO.Pipelines" or "System.Net.Http" or "System.Net.Http.Json" or "System.Text.Json";
+        is "ActorUdp.TestKit.Hosting" or "System.IO.Pipelines"
+            or "System.Net.Http" or "System.Net.Http.Json" or "System.Text.Json";
+
+    /// <summary>Whether code belongs to the transport, or to one of the packages that send with it.</summary>
+    public static bool IsOfTransport(Type code) =>
+        NameOf(code.Assembly) is "ActorUdp" or "ActorUdp.Remote" or "ActorUdp.Consensus";
+
+    /// <summary>Whether code belongs to the transport or to the TestKit.</summary>
+    public static bool IsOfActorUdp(Type code) =>
+        IsOfTransport(code) || NameOf(code.Assembly) is "ActorUdp.TestKit" or "ActorUdp.TestKit.Hosting";
 
     /// <summary>Runs work on this thread.</summary>
     public static void Run(object work)
@@ -90,9 +98,10 @@ internal sealed class LocalWork : IDisposable
             _locals!.SetValue(null, _previous);
     }
 
-    private static string? AssemblyOf(object? work) => (TaskInternals.RuntimeAsyncCodeOf(work) ?? CodeOf(work)) is { } code
-        ? _names.GetOrAdd(code.Assembly, static owner => owner.GetName().Name)
-        : null;
+    private static string? NameOf(Assembly assembly) => _names.GetOrAdd(assembly, static owner => owner.GetName().Name);
+
+    private static string? AssemblyOf(object? work) =>
+        (TaskInternals.RuntimeAsyncCodeOf(work) ?? CodeOf(work)) is { } code ? NameOf(code.Assembly) : null;
 
     private static Type? CodeOf(object? work)
     {
@@ -102,9 +111,7 @@ internal sealed class LocalWork : IDisposable
         // Task.Run sets this option. Libraries use it for work that blocks.
         if (task.CreationOptions.HasFlag(TaskCreationOptions.DenyChildAttach))
             return null;
-        return work.GetType().GenericTypeArguments is [_, var method] && method.IsAssignableTo(typeof(IAsyncStateMachine))
-            ? method
-            : (_action!.GetValue(work) as Delegate)?.Method.DeclaringType;
+        return Limits.Continuations.MethodOf(task) ?? (_action!.GetValue(work) as Delegate)?.Method.DeclaringType;
     }
 
     private static (object, Steal) CreateQueue()

@@ -57,5 +57,7 @@ internal sealed class RealTime : NetworkTime, IDeadlineTarget
     }
 
     public static InvalidOperationException NotVirtual(string what) =>
-        new($"{what} needs virtual time, but this network uses real time. Create it with new SimulatedNetwork(time: SimulatedTime.Virtual).");
+        new(
+            $"{what} needs virtual time, but this network uses real time. Create it with new SimulatedNetwork(time: "
+                + "SimulatedTime.Virtual).");
 }

@@ -11,7 +11,8 @@ internal sealed class SimulatedClock : TimeProvider
     private readonly Lock _lock = new();
 
     // Active timers, ordered by due time, and then by creation.
-    private readonly SortedSet<Alarm> _set = new(Comparer<Alarm>.Create((a, b) => (a.Due, a.Number).CompareTo((b.Due, b.Number))));
+    private readonly SortedSet<Alarm> _set =
+        new(Comparer<Alarm>.Create((a, b) => (a.Due, a.Number).CompareTo((b.Due, b.Number))));
     private long _now;
     private long _made;
 
@@ -45,6 +46,8 @@ internal sealed class SimulatedClock : TimeProvider
         return alarm;
     }
 
+    public bool IsOwn(ITimer? timer) => timer is Alarm alarm && alarm.Clock == this;
+
     /// <summary>Changes the time without firing timers.</summary>
     /// <param name="to">Nanoseconds since the beginning. A past time changes nothing.</param>
     public void MoveTo(long to) => Volatile.Write(ref _now, Math.Max(to, _now));
@@ -73,6 +76,8 @@ internal sealed class SimulatedClock : TimeProvider
     {
         private long _period = -1;
         private bool _disposed;
+
+        public SimulatedClock Clock => clock;
 
         public long Number => number;
 

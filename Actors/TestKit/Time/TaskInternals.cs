@@ -1,4 +1,6 @@
 using System.Reflection;
+using System.Runtime.ExceptionServices;
+using ActorUdp.Remote.Internals;
 
 namespace ActorUdp.TestKit.Time;
 
@@ -40,14 +42,12 @@ internal static class TaskInternals
         ContinuationOf(work) is { } continuation ? RuntimeAsyncInternals.MethodOf(continuation)?.DeclaringType : null;
 
     /// <summary>Whether a task has failed, and nobody has awaited it or read its exception.</summary>
-    public static bool IsUnobserved(Task task)
-    {
-        var holder = Read(Read(task, typeof(Task), "m_contingentProperties"), owner: null, "m_exceptionsHolder");
-        return task.IsFaulted && Read(holder, owner: null, "m_isHandled") is false;
+    public static bool IsUnobserved(Task task) => task.IsFaulted && Fields.Read(ExceptionsOf(task), "m_isHandled") is false;
 
-        static object? Read(object? target, Type? owner, string field) =>
-            (owner ?? target?.GetType())?.GetField(field, Any)?.GetValue(target);
-    }
+    /// <summary>The first exception of a task, which doesn't count as observed afterwards. Null: it has none.</summary>
+    public static ExceptionDispatchInfo? PeekException(Task task) => task.IsFaulted
+        ? (Fields.Read(ExceptionsOf(task), "m_faultExceptions") as List<ExceptionDispatchInfo>)?[0]
+        : null;
 
     /// <summary>The delegate of the first <c>ContinueWith</c> of a task. Null: there is none, or the task is complete.</summary>
     public static Delegate? FirstContinuationOf(Task task)
@@ -57,6 +57,9 @@ internal static class TaskInternals
             ? _action!.GetValue(next) as Delegate
             : null;
     }
+
+    private static object? ExceptionsOf(Task task) =>
+        Fields.Read(Fields.Read(task, "m_contingentProperties"), "m_exceptionsHolder");
 
     private static object? ContinuationOf(object? work)
     {

@@ -35,7 +35,7 @@ internal sealed class Turns : IDisposable
     private readonly Dictionary<ActorSystem, (List<Turn> Held, string? Except)> _paused = [];
     private readonly AkkaRandom _random;
     private readonly Timer _watch;
-    private readonly TimeSpan _patience;
+    private readonly TimeSpan _realTimeLimit;
     private TaskCompletionSource _stuck = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // The threads that are running an actor. _running also includes threads that have not begun yet.
@@ -54,13 +54,13 @@ internal sealed class Turns : IDisposable
     private Func<bool>? _awaited;
     private TimeSpan _callerBlockedFor;
 
-    /// <param name="patience">The maximum real time of one turn. <see cref="WhenStuck"/> completes afterwards.</param>
+    /// <param name="realTimeLimit">The maximum real time of one turn. <see cref="WhenStuck"/> completes afterwards.</param>
     /// <param name="random">Akka's random numbers outside of actors.</param>
-    public Turns(TimeSpan patience, AkkaRandom random)
+    public Turns(TimeSpan realTimeLimit, AkkaRandom random)
     {
-        _patience = patience;
+        _realTimeLimit = realTimeLimit;
         _random = random;
-        _blockLimit = patience > 2 * _firstBlock ? _firstBlock : _laterBlock;
+        _blockLimit = realTimeLimit > 2 * _firstBlock ? _firstBlock : _laterBlock;
         using (ExecutionContext.SuppressFlow())
             _watch = new Timer(_ => OnTimer());
         _watch.Change(_watchInterval, Timeout.InfiniteTimeSpan);
@@ -119,7 +119,7 @@ internal sealed class Turns : IDisposable
         }
     }
 
-    /// <summary>Completes if an actor handles one message for longer than the patience, counted from this call.</summary>
+    /// <summary>Completes if an actor handles one message for longer than the real-time limit, counted from this call.</summary>
     public Task WhenStuck()
     {
         lock (_lock)
@@ -441,7 +441,7 @@ internal sealed class Turns : IDisposable
     // The lock is held. An actor that blocks may wait for the caller.
     private void AwaitRest()
     {
-        var end = Environment.TickCount64 + _patience.TotalMilliseconds;
+        var end = Environment.TickCount64 + _realTimeLimit.TotalMilliseconds;
         while (_running > 0 || HasWork)
         {
             var isBlocked = _blockedFor >= _firstBlock;
@@ -561,7 +561,7 @@ internal sealed class Turns : IDisposable
             var hasOrder = _pumped || _caller is not null;
             if (MayRun && (hasOrder ? TryGiveUpOrder() : _blockedFor > TimeSpan.Zero))
                 StartWorker(isAwaited: true);
-            if (_stalled >= _patience)
+            if (_stalled >= _realTimeLimit)
                 _stuck.TrySetResult();
         }
     }

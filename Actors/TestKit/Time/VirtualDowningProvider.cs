@@ -4,8 +4,8 @@ using Akka.Cluster.SBR;
 namespace ActorUdp.TestKit.Time;
 
 /// <summary>
-/// Akka's split-brain resolver, except that <c>stable-after</c> follows the network's clock. The resolver measures it in real time. It
-/// is therefore started only when it can decide.
+/// Akka's split-brain resolver, except that <c>stable-after</c> follows the network's clock. The resolver measures it in real
+/// time. It is therefore started only when it can decide.
 /// </summary>
 internal sealed class VirtualDowningProvider(ActorSystem system, Cluster cluster) : IDowningProvider
 {

@@ -14,7 +14,8 @@ internal sealed class VirtualScheduler : IScheduler, IAdvancedScheduler, IDispos
     private readonly ITimer _alarm;
 
     // Ordered by due time, and then by the order of the calls.
-    private readonly SortedSet<Entry> _entries = new(Comparer<Entry>.Create((a, b) => (a.Due, a.Number).CompareTo((b.Due, b.Number))));
+    private readonly SortedSet<Entry> _entries =
+        new(Comparer<Entry>.Create((a, b) => (a.Due, a.Number).CompareTo((b.Due, b.Number))));
     private long _scheduled;
     private bool _disposed;
 
@@ -44,7 +45,8 @@ internal sealed class VirtualScheduler : IScheduler, IAdvancedScheduler, IDispos
     public TimeSpan HighResMonotonicClock => MonotonicClock;
 
     /// <inheritdoc/>
-    public void ScheduleOnce(TimeSpan delay, IRunnable action, ICancelable? cancelable) => ScheduleOnce(delay, action.Run, cancelable);
+    public void ScheduleOnce(TimeSpan delay, IRunnable action, ICancelable? cancelable) =>
+        ScheduleOnce(delay, action.Run, cancelable);
 
     /// <inheritdoc/>
     public void ScheduleOnce(TimeSpan delay, IRunnable action) => ScheduleOnce(delay, action.Run);
@@ -54,7 +56,8 @@ internal sealed class VirtualScheduler : IScheduler, IAdvancedScheduler, IDispos
         ScheduleRepeatedly(initialDelay, interval, action.Run, cancelable);
 
     /// <inheritdoc/>
-    public void ScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action) => ScheduleRepeatedly(initialDelay, interval, action.Run);
+    public void ScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action) =>
+        ScheduleRepeatedly(initialDelay, interval, action.Run);
 
     /// <inheritdoc/>
     public void ScheduleTellOnce(TimeSpan delay, ICanTell receiver, object message, IActorRef? sender) =>
@@ -65,11 +68,14 @@ internal sealed class VirtualScheduler : IScheduler, IAdvancedScheduler, IDispos
         ScheduleOnce(delay, () => receiver.Tell(message, sender), cancelable);
 
     /// <inheritdoc/>
-    public void ScheduleTellRepeatedly(TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef? sender) =>
+    public void ScheduleTellRepeatedly(
+        TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef? sender) =>
         ScheduleTellRepeatedly(initialDelay, interval, receiver, message, sender, null);
 
     /// <inheritdoc/>
-    public void ScheduleTellRepeatedly(TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef? sender, ICancelable? cancelable) =>
+    public void ScheduleTellRepeatedly(
+        TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message,
+        IActorRef? sender, ICancelable? cancelable) =>
         ScheduleRepeatedly(initialDelay, interval, () => receiver.Tell(message, sender), cancelable);
 
     /// <inheritdoc/>
@@ -86,7 +92,8 @@ internal sealed class VirtualScheduler : IScheduler, IAdvancedScheduler, IDispos
     }
 
     /// <inheritdoc/>
-    public void ScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, Action action) => ScheduleRepeatedly(initialDelay, interval, action, null);
+    public void ScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, Action action) =>
+        ScheduleRepeatedly(initialDelay, interval, action, null);
 
     /// <inheritdoc/>
     public void ScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable? cancelable)
@@ -178,7 +185,9 @@ internal sealed class VirtualScheduler : IScheduler, IAdvancedScheduler, IDispos
         {
             // Rounded up. Otherwise, the alarm would fire too early, again and again.
             var wait = Math.Max(0, first.Due - _clock.Now);
-            _alarm.Change(TimeSpan.FromTicks((wait + TimeSpan.NanosecondsPerTick - 1) / TimeSpan.NanosecondsPerTick), Timeout.InfiniteTimeSpan);
+            _alarm.Change(
+                TimeSpan.FromTicks((wait + TimeSpan.NanosecondsPerTick - 1) / TimeSpan.NanosecondsPerTick),
+                Timeout.InfiniteTimeSpan);
         }
     }
 

@@ -33,7 +33,7 @@ internal sealed class VirtualTime : NetworkTime
     private static int _made;
 
     private readonly string _id = Interlocked.Increment(ref _made).ToString(CultureInfo.InvariantCulture);
-    private readonly TimeSpan _patience;
+    private readonly TimeSpan _realTimeLimit;
     private readonly int _seed;
     private readonly ConcurrentDictionary<string, int> _randoms = new();
     private readonly SemaphoreSlim _pump = new(1);
@@ -46,16 +46,16 @@ internal sealed class VirtualTime : NetworkTime
     private int _calls;
     private long _calledAt;
 
-    /// <param name="patience">The maximum real time that an actor may take for one message.</param>
+    /// <param name="realTimeLimit">The maximum real time that an actor may take for one message.</param>
     /// <param name="seed">Determines Akka's random numbers.</param>
-    public VirtualTime(TimeSpan patience, int seed)
+    public VirtualTime(TimeSpan realTimeLimit, int seed)
     {
-        (_patience, _seed) = (patience, seed);
+        (_realTimeLimit, _seed) = (realTimeLimit, seed);
         if (Rewriting.IsOn && !TaskInternals.IsSupported)
             throw new NotSupportedException($"The virtual clock doesn't work with .NET {Environment.Version}. Upgrade ActorUdp.");
-        Limits = new(this, Grace);
+        Limits = new(this);
         Spec = new(this);
-        Turns = new Turns(patience, CreateRandom("network"))
+        Turns = new Turns(realTimeLimit, CreateRandom("network"))
         {
             Clock = new(Clock),
             ApplicationRandom = CreateRandom("application"),
@@ -75,7 +75,12 @@ internal sealed class VirtualTime : NetworkTime
 
     public required Warnings Warnings { get; init; }
 
-    public TimeSpan Patience => _patience;
+    public TimeSpan RealTimeLimit => _realTimeLimit;
+
+    /// <summary>The real time that other threads get, before a virtual limit counts against them.</summary>
+    public TimeSpan Grace => _realTimeLimit / 10;
+
+    public TestCalls Calls { get; } = new();
 
     public bool IsDisposed => !_known.ContainsKey(_id);
 
@@ -131,9 +136,6 @@ internal sealed class VirtualTime : NetworkTime
         }
         """;
 
-    // The real time that other threads get, before a virtual limit counts against them.
-    private TimeSpan Grace => _patience / 10;
-
     private bool IsFree => Volatile.Read(ref _calls) == 0;
 
     private long? NextEvent => (Fabric.NextArrival?.Value, Clock.NextDue) switch
@@ -163,7 +165,8 @@ internal sealed class VirtualTime : NetworkTime
         && Find(system.Settings.Config) == this
         && system.Settings.Config.GetString(DispatcherKey, "") == NameOf<TurnsExecutorConfigurator>()
             ? null
-            : $"{system.Name} doesn't use this network's virtual time. Create it with network.ConfigFor(\"{system.Name}\"), and don't change akka.scheduler.implementation or {DispatcherKey}";
+            : $"{system.Name} doesn't use this network's virtual time. Create it with network.ConfigFor(\"{system.Name}\"), "
+                + $"and don't change akka.scheduler.implementation or {DispatcherKey}";
 
     public override Task Advance(TimeSpan by) => Advance(by, unless: () => false);
 
@@ -184,8 +187,17 @@ internal sealed class VirtualTime : NetworkTime
             throw new TimeoutException($"The condition did not become true within {atMost} of virtual time.");
     }));
 
-    public override Task Until(Task task, TimeSpan atMost) => Call(() => Paced(
-        task, atMost, mayAdvance: () => true, limit => Exclusively(() => Run(limit, () => task.IsCompleted, task))));
+    public override Task Until(Task task, TimeSpan atMost)
+    {
+        var methods = new AwaitedMethods(this, task);
+        return Call(() => Paced(task, atMost, mayAdvance: () => true, AdvanceTo));
+
+        async Task AdvanceTo(long limit)
+        {
+            await methods.SettleAsync().ConfigureAwait(false);
+            await Exclusively(() => Run(limit, () => task.IsCompleted || methods.Continue, task)).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>
     /// Like <see cref="Until(Task, TimeSpan)"/>, but the test may make other calls meanwhile. So that those happen at the same
@@ -264,6 +276,7 @@ internal sealed class VirtualTime : NetworkTime
             }
             finally
             {
+                Limits.Release();
                 EndCall();
             }
             call.ThrowIfOutrun();
@@ -291,7 +304,15 @@ internal sealed class VirtualTime : NetworkTime
             {
                 var pace = allowed < limit ? Math.Min(Pace, Limits.MaximumPace) : Pace;
                 allowed = Math.Max(allowed, Clock.Now) + (long)(pace * realTime.TotalNanoseconds);
-                await advanceTo(Math.Min(limit, allowed)).ConfigureAwait(false);
+                var target = Math.Min(limit, allowed);
+                await advanceTo(target).ConfigureAwait(false);
+
+                // The clock has waited for the test, and must not make up for that.
+                if (Clock.Now < target)
+                {
+                    allowed = Clock.Now;
+                    pacedAt = Stopwatch.GetTimestamp();
+                }
             }
             if (task.IsCompleted)
                 break;
@@ -307,7 +328,10 @@ internal sealed class VirtualTime : NetworkTime
     private async Task Exclusively(Action action)
     {
         if (Interlocked.Exchange(ref _busy, 1) == 1)
-            throw new InvalidOperationException("Another call is advancing the time; await it before the next one, and don't call from an actor.");
+        {
+            throw new InvalidOperationException(
+                "Another call is advancing the time; await it before the next one, and don't call from an actor.");
+        }
         await Pump(action, ended: () => Volatile.Write(ref _busy, 0)).ConfigureAwait(false);
     }
 
@@ -329,8 +353,9 @@ internal sealed class VirtualTime : NetworkTime
         });
         if (await Task.WhenAny(work, Turns.WhenStuck()).ConfigureAwait(false) != work)
         {
-            throw new TimeoutException($"An actor has handled one message for {_patience}, or a task of a host has run that long. "
-                + "Check whether it blocks, or waits for the time to advance.");
+            throw new TimeoutException(
+                $"An actor has handled one message for {_realTimeLimit}, or a task of a host has run that long. "
+                    + "Check whether it blocks, or waits for the time to advance.");
         }
         await work.ConfigureAwait(false);
     }
@@ -381,7 +406,11 @@ internal sealed class VirtualTime : NetworkTime
     {
         _steps = at > Clock.Now ? 0 : _steps + 1;
         if (_steps > MaximumStepsAtOneInstant)
-            throw new InvalidOperationException($"After {_steps} events, the time is still {TimeSpan.FromMilliseconds(at / 1e6)}. Look for an endless loop without a delay.");
+        {
+            throw new InvalidOperationException(
+                $"After {_steps} events, the time is still {TimeSpan.FromMilliseconds(at / 1e6)}. "
+                    + "Look for an endless loop without a delay.");
+        }
         Clock.MoveTo(at);
         Course.Add(at, Turns.Taken);
         ApplicationClock.ForgetRead();

@@ -1,8 +1,8 @@
 namespace ActorUdp.TestKit;
 
 /// <summary>
-/// A column of a <see cref="FaultComparison"/> has failed without any fault, so its figures would mean nothing. The message says what
-/// has failed, and what has happened before.
+/// A column of a <see cref="FaultComparison"/> has failed without any fault, so its figures would mean nothing. The message says
+/// what has failed, and what has happened before.
 /// </summary>
 public sealed class BrokenSetUpException : Exception
 {

@@ -54,7 +54,10 @@ internal sealed class Calm(SimulatedNetwork network, Load load, Clockwork time)
     private static string? ProblemOf(Request[] requests)
     {
         if (Array.FindAll(requests, request => request.Failure is not null) is [var first, ..] failed)
-            return $"{failed.Length} of {requests.Length} requests have failed. The first one is {first.Name}, with {first.Failure}";
+        {
+            return $"{failed.Length} of {requests.Length} requests have failed. The first one is {first.Name}, "
+                + $"with {first.Failure}";
+        }
         var answered = Array.FindAll(requests, request => request.EndedAt is not null);
         if (answered is [])
             return "No HTTP request and no Ask was answered. Let the client make one, and await it.";
@@ -77,7 +80,7 @@ internal sealed class Calm(SimulatedNetwork network, Load load, Clockwork time)
             throw new InvalidOperationException("No node was started. Call CreateProgram, CreateHost or CreateNode.");
         await time.UntilAsync(() => time.IsWhole || network.FindFailure() is not null, _longestStart).ConfigureAwait(false);
         network.ThrowIfFailed();
-        if (network.Nodes.FirstOrDefault(node => !node.IsRunning) is { } ended)
+        if (network.Nodes.FirstOrDefault(node => !node.IsAlive) is { } ended)
             throw new InvalidOperationException($"{ended.Name} has ended.");
         if (network.Nodes.FirstOrDefault(node => !Membership.IsReady(network, node)) is { } late)
             throw new InvalidOperationException($"The cluster doesn't form: {Membership.WhyNotReady(late)}.");

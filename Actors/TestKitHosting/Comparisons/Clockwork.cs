@@ -18,12 +18,13 @@ internal sealed class Clockwork(SimulatedNetwork network, Load load, ComparisonO
     public TimeSpan Timeout { get; } = options.Timeout + (2 * _step);
 
     /// <summary>Whether all nodes that run have started, and are reachable members.</summary>
-    public bool IsWhole => network.Nodes.All(node => !node.IsRunning || Membership.IsReady(network, node));
+    public bool IsWhole => network.Nodes.All(node => !node.IsAlive || Membership.IsReady(network, node));
 
     public Task PassAsync(TimeSpan time) => UntilAsync(() => false, time);
 
     /// <summary>Advances to the next multiple of a period, or to some time before that.</summary>
-    public Task AlignAsync(TimeSpan earlier) => PassAsync(_period - TimeSpan.FromTicks((network.Elapsed + earlier).Ticks % _period.Ticks));
+    public Task AlignAsync(TimeSpan earlier) =>
+        PassAsync(_period - TimeSpan.FromTicks((network.Elapsed + earlier).Ticks % _period.Ticks));
 
     /// <summary>Reaching the limit is no error.</summary>
     public async Task UntilAsync(Func<bool> condition, TimeSpan atMost)

@@ -6,7 +6,9 @@ namespace ActorUdp.TestKit;
 /// <summary>What the users of an application notice of a fault. Less is better.</summary>
 public enum ComparedOutcome
 {
-    /// <summary>HTTP requests with an exception, or with the status 408, 429 or 500 and above. Also calls of <c>Ask</c> that throw.</summary>
+    /// <summary>
+    /// HTTP requests with an exception, or with the status 408, 429 or 500 and above. Also calls of <c>Ask</c> that throw.
+    /// </summary>
     FailedRequests,
 
     /// <summary>The most seconds in a row in which some requests failed, or waited for longer than a second.</summary>
@@ -33,7 +35,9 @@ public enum ComparedOutcome
 /// <summary>How a column fares, compared with the first one.</summary>
 public enum ComparisonVerdict
 {
-    /// <summary>The seeds differ as much as the columns, or the difference is small. The first column has this verdict, too.</summary>
+    /// <summary>
+    /// The seeds differ as much as the columns, or the difference is small. The first column has this verdict, too.
+    /// </summary>
     NoDifference,
 
     /// <summary>Some or all seeds are clearly better than in the first column, and none is worse.</summary>
@@ -56,7 +60,8 @@ public sealed class ComparisonCell
     /// <param name="reference">Those of the first column.</param>
     /// <param name="incomplete">The indexes of the seeds whose values may lack harm, so that they can't be better.</param>
     internal ComparisonCell(
-        ComparedFault fault, ComparedOutcome outcome, string column, double[] values, double[] reference, int[]? incomplete = null)
+        ComparedFault fault, ComparedOutcome outcome, string column, double[] values,
+        double[] reference, int[]? incomplete = null)
     {
         Fault = fault;
         Outcome = outcome;
@@ -105,7 +110,8 @@ public sealed class ComparisonCell
     };
 
     /// <summary>All of it, in one line.</summary>
-    public override string ToString() => $"{Words.Of(Fault)}, {Words.Of(Outcome)}, {Column}: {Words.FigureOf(this)}, {Words.VerdictOf(this)}";
+    public override string ToString() =>
+        $"{Words.Of(Fault)}, {Words.Of(Outcome)}, {Column}: {Words.FigureOf(this)}, {Words.VerdictOf(this)}";
 
     private static double MedianOf(double[] values)
     {

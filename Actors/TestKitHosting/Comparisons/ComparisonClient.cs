@@ -31,12 +31,16 @@ public sealed class ComparisonClient
         ? nodes[Number % nodes.Length].System
         : throw new InvalidOperationException("No node is ready.");
 
-    /// <summary>Returns an actor from an <see cref="ActorRegistry"/>, for example a region. The nodes that are ready and have it take turns.</summary>
+    /// <summary>
+    /// Returns an actor from an <see cref="ActorRegistry"/>, for example a region.
+    /// The nodes that are ready and have it take turns.
+    /// </summary>
     /// <typeparam name="TKey">The type with which the program has registered the actor.</typeparam>
     /// <exception cref="InvalidOperationException">No such node is ready.</exception>
     public IActorRef Actor<TKey>()
     {
-        SimulatedNode[] nodes = [.. Network.Nodes.Where(node => IsReady(node) && ActorRegistry.For(node.System).TryGet<TKey>(out _))];
+        SimulatedNode[] nodes =
+            [.. Network.Nodes.Where(node => IsReady(node) && ActorRegistry.For(node.System).TryGet<TKey>(out _))];
         if (nodes is [])
             throw new InvalidOperationException($"No node that is ready has registered an actor for {typeof(TKey).Name}.");
         return Actor<TKey>(nodes[Number % nodes.Length].Name);
@@ -49,11 +53,16 @@ public sealed class ComparisonClient
     /// <exception cref="MissingActorRegistryEntryException">The node has no such actor.</exception>
     public IActorRef Actor<TKey>(string node)
     {
-        if (!Network[node].IsRunning)
-            Network.Requests!.Warn($"The client has used an actor of {node} after that node had ended. Call Actor without a node, or choose other Victims.");
+        if (!Network[node].IsAlive)
+        {
+            Network.Requests!.Warn(
+                $"The client has used an actor of {node} after that node had ended. Call Actor without a node, "
+                    + "or choose other Victims.");
+        }
         return ActorRegistry.For(Network[node].System).Get<TKey>();
     }
 
     private static bool IsReady(SimulatedNode node) =>
-        node is { IsRunning: true, Started.IsCompletedSuccessfully: true, Host: null or { IsStopping: false } } && !Membership.IsJoining(node);
+        node is { IsAlive: true, Started.IsCompletedSuccessfully: true, Host: null or { IsStopping: false } }
+        && !Membership.IsJoining(node);
 }

@@ -8,19 +8,24 @@ public sealed class ComparisonOptions
 {
     private TimeSpan? _interval;
 
-    /// <summary>The sides. Each is compared with the first one. By default: Akka alone, ActorUdp, and ActorUdp with fast failover.</summary>
-    public IList<ComparisonColumn> Columns { get; } = [ComparisonColumn.AkkaAlone, ComparisonColumn.ActorUdp, ComparisonColumn.FastFailover];
+    /// <summary>
+    /// The sides. Each is compared with the first one. By default: Akka alone, ActorUdp, and ActorUdp with fast failover.
+    /// </summary>
+    public IList<ComparisonColumn> Columns { get; } =
+        [ComparisonColumn.AkkaAlone, ComparisonColumn.ActorUdp, ComparisonColumn.FastFailover];
 
     /// <summary>The faults. By default: all.</summary>
     public IList<ComparedFault> Faults { get; set; } = [.. Enum.GetValues<ComparedFault>()];
 
     /// <summary>
-    /// The names of the nodes that a deployment replaces, in that order. The other faults hit the first one. Empty: the nodes that
-    /// have entities or singletons, the oldest first. If there are none, all that can restart.
+    /// The names of the nodes that a deployment replaces, in that order. The other faults hit the first one. Empty: the nodes
+    /// that have entities or singletons, the oldest first. If there are none, all that can restart.
     /// </summary>
     public IList<string> Victims { get; set; } = [];
 
-    /// <summary>The number of runs for each fault and column. The default is 3. With fewer, chance can look like a difference.</summary>
+    /// <summary>
+    /// The number of runs for each fault and column. The default is 3. With fewer, chance can look like a difference.
+    /// </summary>
     public int Seeds { get; set; } = 3;
 
     /// <summary>The seed of the first run. Each further run adds 1. The default is 1.</summary>
@@ -36,7 +41,9 @@ public sealed class ComparisonOptions
         set => _interval = value;
     }
 
-    /// <summary>Gets a line after each run, with the time that is left. The default prints it to standard error. Null: none.</summary>
+    /// <summary>
+    /// Gets a line after each run, with the time that is left. The default prints it to standard error. Null: none.
+    /// </summary>
     public Action<string>? Progress { get; set; } = line => Console.Error.WriteLine(line);
 
     /// <summary>After this time, a request of the client has failed. From 1 s to 10 minutes; the default is 30 s.</summary>
@@ -67,8 +74,11 @@ public sealed class ComparisonOptions
     private static void ValidateSettings(ComparisonColumn column)
     {
         Require(column.Settings is not null, nameof(column.Settings), "null", "it must be HOCON, or empty");
-        if (SettingsValidator.Check(Parse(column)).FirstOrDefault(problem => problem.Kind == ProblemKind.UnknownKey) is { } unknown)
+        if (SettingsValidator.Check(Parse(column)).FirstOrDefault(problem =>
+            problem.Kind == ProblemKind.UnknownKey) is { } unknown)
+        {
             throw new ArgumentException($"The settings of the column '{column.Name}' would have no effect: {unknown}");
+        }
     }
 
     private static Config Parse(ComparisonColumn column)
@@ -92,7 +102,9 @@ public sealed class ComparisonOptions
 
 /// <summary>One side of a <see cref="FaultComparison"/>.</summary>
 /// <param name="Name">Its heading.</param>
-/// <param name="Settings">HOCON that overrides the configuration of all nodes, such as <c>actor-udp.hold-messages = on</c>.</param>
+/// <param name="Settings">
+/// HOCON that overrides the configuration of all nodes, such as <c>actor-udp.hold-messages = on</c>.
+/// </param>
 public sealed record ComparisonColumn(string Name, string Settings = "")
 {
     /// <summary>Akka's own provider and remoting, over simulated TCP.</summary>

@@ -34,7 +34,9 @@ public sealed class ComparisonResult
     /// <summary>The cells that are worse than the first column, in some or all seeds.</summary>
     public IReadOnlyList<ComparisonCell> Worse => [.. Cells.Where(cell => cell.Verdict == ComparisonVerdict.Worse)];
 
-    /// <summary>Runs that haven't recovered, nodes that have failed or were killed, and where the simulation differs from production.</summary>
+    /// <summary>
+    /// Runs that haven't recovered, nodes that have failed or were killed, and where the simulation differs from production.
+    /// </summary>
     public IReadOnlyList<string> Warnings { get; }
 
     internal IReadOnlyList<RunResult> Runs { get; }
@@ -46,7 +48,8 @@ public sealed class ComparisonResult
     /// <exception cref="ArgumentException">The table has no such cell.</exception>
     public ComparisonCell this[ComparedFault fault, ComparedOutcome outcome, string column] =>
         Cells.FirstOrDefault(cell => cell.Fault == fault && cell.Outcome == outcome && cell.Column == column)
-        ?? throw new ArgumentException($"The table has no {outcome} of {fault} for '{column}'. Its columns are: {string.Join(", ", Columns)}.");
+        ?? throw new ArgumentException(
+            $"The table has no {outcome} of {fault} for '{column}'. Its columns are: {string.Join(", ", Columns)}.");
 
     /// <summary>The result and the table as text, with the warnings.</summary>
     public override string ToString() => TextTable.Of(this);

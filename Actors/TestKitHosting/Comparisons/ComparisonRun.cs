@@ -10,7 +10,7 @@ internal sealed class ComparisonRun
     private const string Quiet = "akka { loggers = [], stdout-loglevel = OFF }";
 
     // Each run starts many nodes, and other tests may use the same cores.
-    private static readonly TimeSpan _patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan _realTimeLimit = TimeSpan.FromMinutes(2);
 
     // Akka needs about 50 s to replace a node that has failed. Busy actors need as long again to catch up.
     private static readonly TimeSpan _longestRecovery = TimeSpan.FromSeconds(150);
@@ -38,7 +38,7 @@ internal sealed class ComparisonRun
     /// <exception cref="BrokenSetUpException">Something has failed before the fault.</exception>
     public static async Task<RunResult> PerformAsync(Plan plan, ComparedFault fault, ComparisonColumn column, int seed)
     {
-        var network = new SimulatedNetwork(seed, SimulatedTime.Virtual, _patience)
+        var network = new SimulatedNetwork(seed, SimulatedTime.Virtual, _realTimeLimit)
         {
             IsAkkaAlone = column.IsAkkaAlone,
             Overrides = ConfigurationFactory.ParseString(column.Settings).WithFallback(Quiet),
@@ -73,8 +73,14 @@ internal sealed class ComparisonRun
             Duration = Since(_network.Elapsed),
             Events = [.. _witness.Events.Where(one => one.At >= faultAt).Select(one => (Since(one.At), one.Text))],
             Requests = [.. requests.Select(one => new EndedRequest(one.Name, Since(one.SentAt), WaitOf(one), one.Failure))],
-            Notes = [.. _notes, .. _trouble.Shutdowns.SelectMany(one => one.Killed).Select(node => $"{node.Name} didn't stop in time, and was killed.")],
-            Warnings = [.. _network.Warnings, .. _network.Requests!.Warnings, .. WarnOfSize(), .. WarnOfRefusals(requests, faultAt)],
+            Notes =
+            [
+                .. _notes,
+                .. _trouble.Shutdowns.SelectMany(one => one.Killed).Select(node =>
+                    $"{node.Name} didn't stop in time, and was killed."),
+            ],
+            Warnings =
+                [.. _network.Warnings, .. _network.Requests!.Warnings, .. WarnOfSize(), .. WarnOfRefusals(requests, faultAt)],
         };
 
         double Since(TimeSpan at) => (at - faultAt).TotalSeconds;
@@ -97,7 +103,8 @@ internal sealed class ComparisonRun
         {
             string[] lines =
             [
-                $"The set-up is broken: the column '{column.Name}' fails without any fault, with seed {_network.Seed}. {e.Message}",
+                $"The set-up is broken: the column '{column.Name}' fails without any fault, with seed {_network.Seed}. "
+                    + $"{e.Message}",
                 .. MissingRoles.Of(_network),
                 $"{_network.Story}",
                 .. _network.Warnings.Select(warning => $"Warning: {warning}"),
@@ -111,9 +118,15 @@ internal sealed class ComparisonRun
         var began = _network.Elapsed;
         await _time.UntilAsync(HasRecovered, _longestRecovery).ConfigureAwait(false);
         if (!_load.HasEndedSince(_network.Elapsed - _time.Window))
-            _notes.Add("The requests have stopped, so the figures may lack failures. Let each call of the client make a request of its own.");
+        {
+            _notes.Add(
+                "The requests have stopped, so the figures may lack failures. "
+                    + "Let each call of the client make a request of its own.");
+        }
         else if (!HasRecovered())
+        {
             _notes.Add($"The application hasn't recovered within {_longestRecovery.TotalSeconds} s, so the run has ended there.");
+        }
         if (_network.FindFailure() is { } failure)
             _notes.Add(failure.Message);
 
@@ -136,7 +149,8 @@ internal sealed class ComparisonRun
         var waits = new Waits(_load.UsualWait);
         foreach (var request in requests.Where(request => request.Failure is null))
             waits.Add(request.SentAt, request.EndedAt!.Value);
-        var outcomes = Array.ConvertAll(requests, request => (request.SentAt, request.EndedAt!.Value, request.Failure is not null));
+        var outcomes = Array.ConvertAll(
+            requests, request => (request.SentAt, request.EndedAt!.Value, request.Failure is not null));
         foreach (var (from, to) in FailureSpans.Of(outcomes))
             waits.AddFailure(from, to);
         var outages = waits.Outages(pause: Waits.Normal).Select(outage => (outage.To - outage.From).TotalSeconds);
@@ -149,7 +163,10 @@ internal sealed class ComparisonRun
             [ComparedOutcome.RanTwice] = ranTwice,
         };
         if (fault == ComparedFault.Deployment)
-            figures[ComparedOutcome.TimeToStop] = _trouble.Shutdowns.Select(shutdown => shutdown.Time.TotalSeconds).DefaultIfEmpty().Max();
+        {
+            figures[ComparedOutcome.TimeToStop] =
+                _trouble.Shutdowns.Select(shutdown => shutdown.Time.TotalSeconds).DefaultIfEmpty().Max();
+        }
         return figures;
     }
 
@@ -158,7 +175,8 @@ internal sealed class ComparisonRun
     {
         var usual = requests.Where(request => request.EndedAt < faultAt).Select(request => request.Doubt).Append(null);
         return requests.Where(request => request.Failure is null).Select(request => request.Doubt).Except(usual).Select(answer =>
-            $"Only after a fault, requests have got {answer}. That doesn't count as a failure, unless the client throws an exception.");
+            $"Only after a fault, requests have got {answer}. That doesn't count as a failure, "
+            + "unless the client throws an exception.");
     }
 
     private string[] WarnOfSize() => _network.Nodes.Count(node => node.HasCluster) is 1 or 2

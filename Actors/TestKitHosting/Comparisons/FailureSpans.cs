@@ -1,6 +1,8 @@
 namespace ActorUdp.TestKit.Comparisons;
 
-/// <summary>For how long failed requests show that an application doesn't work. The timeout of a single one is no outage.</summary>
+/// <summary>
+/// For how long failed requests show that an application doesn't work. The timeout of a single one is no outage.
+/// </summary>
 internal static class FailureSpans
 {
     /// <summary>
@@ -8,7 +10,8 @@ internal static class FailureSpans
     /// the next request that gets an answer is sent, but not beyond its own end.
     /// </summary>
     /// <param name="requests">In the order in which they were sent.</param>
-    public static IEnumerable<(TimeSpan From, TimeSpan To)> Of(IEnumerable<(TimeSpan SentAt, TimeSpan EndedAt, bool HasFailed)> requests)
+    public static IEnumerable<(TimeSpan From, TimeSpan To)> Of(
+        IEnumerable<(TimeSpan SentAt, TimeSpan EndedAt, bool HasFailed)> requests)
     {
         var nextFailure = TimeSpan.MaxValue;
         var nextSuccess = TimeSpan.MaxValue;

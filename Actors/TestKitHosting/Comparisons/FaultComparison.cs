@@ -8,16 +8,16 @@ public static class FaultComparison
 {
     /// <summary>
     /// Runs the programs under a deployment, crashes, a silent machine and partitions. It does so for each column and each seed,
-    /// on a new network with virtual time. It counts the HTTP requests and the calls of <c>Ask</c> of the client and of the nodes.
-    /// The test project must set <c>ActorUdpVirtualClock</c>.
+    /// on a new network with virtual time. It counts the HTTP requests and the calls of <c>Ask</c> of the client and of the
+    /// nodes. The test project must set <c>ActorUdpVirtualClock</c>.
     /// </summary>
     /// <param name="programs">
     /// Starts the nodes with <c>CreateProgram</c>, <c>CreateHost</c>, or <c>CreateNode</c> and a start function. Start at least
     /// three, so that a majority survives a crash. It must keep no state between calls.
     /// </param>
     /// <param name="client">
-    /// Makes a request, or a few. It is called at each <see cref="ComparisonOptions.Interval"/>, also while earlier calls still wait.
-    /// Null: the nodes make requests by themselves.
+    /// Makes a request, or a few. It is called at each <see cref="ComparisonOptions.Interval"/>, also while earlier calls still
+    /// wait. Null: the nodes make requests by themselves.
     /// </param>
     /// <param name="configure">Changes the columns, the faults, or the number of seeds.</param>
     /// <exception cref="BrokenSetUpException">A column fails without any fault (from the task).</exception>

@@ -13,10 +13,12 @@ internal static class HtmlPage
         <style>
         :root { color-scheme: light dark; --faint: light-dark(#59636e, #9198a1); --line: light-dark(#d1d9e0, #3d444d);
           --good: light-dark(#116329, #56d364); --bad: light-dark(#c4202b, #ff7b72); --wait: light-dark(#0969da, #58a6ff); }
-        body { font: 15px/1.45 system-ui, sans-serif; max-width: 62rem; margin: 2rem auto; padding: 0 1rem; overflow-wrap: anywhere; }
+        body { font: 15px/1.45 system-ui, sans-serif; max-width: 62rem; margin: 2rem auto; padding: 0 1rem;
+          overflow-wrap: anywhere; }
         h1 { font-size: 1.6rem; } h2 { font-size: 1.25rem; margin: 2.5rem 0 .5rem; } h3 { font-size: 1rem; margin: 1rem 0 0; }
         table { border-collapse: collapse; min-width: 100%; overflow-wrap: normal; }
-        th, td { text-align: left; padding: .3rem 1rem .3rem 0; border-bottom: 1px solid var(--line); font-variant-numeric: tabular-nums; }
+        th, td { text-align: left; padding: .3rem 1rem .3rem 0; border-bottom: 1px solid var(--line);
+          font-variant-numeric: tabular-nums; }
         tbody th { font-weight: normal; } td span { margin-left: .3rem; } summary { cursor: pointer; margin-top: 1rem; }
         .wide { overflow-x: auto; } .faint, .NoDifference, h3 small { color: var(--faint); font-weight: normal; }
         .Better { color: var(--good); font-weight: bold; } .Worse { color: var(--bad); font-weight: bold; }

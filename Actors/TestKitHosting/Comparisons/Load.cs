@@ -3,7 +3,9 @@ using ActorUdp.TestKit.Processes;
 
 namespace ActorUdp.TestKit.Comparisons;
 
-/// <summary>Calls the user's client at a steady rate, as independent users would. It also finds out how its requests fare.</summary>
+/// <summary>
+/// Calls the user's client at a steady rate, as independent users would. It also finds out how its requests fare.
+/// </summary>
 internal sealed class Load(SimulatedNetwork network, RequestLog log, Plan plan)
 {
     private volatile bool _isStopped;
@@ -35,17 +37,22 @@ internal sealed class Load(SimulatedNetwork network, RequestLog log, Plan plan)
     public void Stop() => _isStopped = true;
 
     /// <summary>The requests that were sent in a period.</summary>
-    public Request[] SentBetween(TimeSpan from, TimeSpan to) => Array.FindAll(log.All, request => request.SentAt >= from && request.SentAt < to);
+    public Request[] SentBetween(TimeSpan from, TimeSpan to) =>
+        Array.FindAll(log.All, request => request.SentAt >= from && request.SentAt < to);
 
-    /// <summary>Whether a request of the client that was sent before some time is still open. The others may be long polls.</summary>
-    public bool HasOpen(TimeSpan sentBefore) => log.All.Any(request => request.IsOfClient && request.IsAwaited && request.SentAt < sentBefore);
+    /// <summary>
+    /// Whether a request of the client that was sent before some time is still open. The others may be long polls.
+    /// </summary>
+    public bool HasOpen(TimeSpan sentBefore) =>
+        log.All.Any(request => request.IsOfClient && request.IsAwaited && request.SentAt < sentBefore);
 
     /// <summary>Whether no request has failed since some time, and no caller waits for longer than usual.</summary>
     public bool IsNormalSince(TimeSpan time)
     {
         var requests = log.All;
         var hasFailure = requests.Any(request => request.Failure is not null && request.EndedAt >= time);
-        var hasLongWait = requests.Any(request => request.IsAwaited && network.Elapsed - request.SentAt > Waits.Normal + UsualWait);
+        var hasLongWait = requests.Any(
+            request => request.IsAwaited && network.Elapsed - request.SentAt > Waits.Normal + UsualWait);
         return !hasFailure && !hasLongWait;
     }
 

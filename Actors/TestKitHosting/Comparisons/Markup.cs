@@ -4,14 +4,17 @@ using System.Text;
 
 namespace ActorUdp.TestKit.Comparisons;
 
-/// <summary>Collects HTML. Each value in an interpolated string becomes text, so names from an application can't become markup.</summary>
+/// <summary>
+/// Collects HTML. Each value in an interpolated string becomes text, so names from an application can't become markup.
+/// </summary>
 internal sealed class Markup
 {
     private readonly StringBuilder _html = new();
 
     public void Add(FormattableString line)
     {
-        var values = Array.ConvertAll(line.GetArguments(), value => value is double number ? Math.Round(number, 1) : (object?)Encode(value));
+        var values = Array.ConvertAll(
+            line.GetArguments(), value => value is double number ? Math.Round(number, 1) : (object?)Encode(value));
         _html.AppendFormat(CultureInfo.InvariantCulture, line.Format, values).Append('\n');
     }
 

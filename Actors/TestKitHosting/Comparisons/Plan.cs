@@ -5,4 +5,5 @@ namespace ActorUdp.TestKit.Comparisons;
 /// <param name="Client">Null: the nodes make requests by themselves.</param>
 /// <param name="Options">The options.</param>
 /// <param name="Victims">Empty: the next run chooses them.</param>
-internal sealed record Plan(Action<SimulatedNetwork> Programs, Func<ComparisonClient, Task>? Client, ComparisonOptions Options, string[] Victims);
+internal sealed record Plan(
+    Action<SimulatedNetwork> Programs, Func<ComparisonClient, Task>? Client, ComparisonOptions Options, string[] Victims);

@@ -23,6 +23,8 @@ internal sealed class Progress(ComparisonOptions options)
         if (_ended == 1 || _ended == _total)
             return "";
         var left = _sinceFirst.Elapsed / (_ended - 1) * (_total - _ended);
-        return left.TotalSeconds < 90 ? $" About {Math.Ceiling(left.TotalSeconds):0} s are left." : $" About {left.TotalMinutes:0} minutes are left.";
+        return left.TotalSeconds < 90
+            ? $" About {Math.Ceiling(left.TotalSeconds):0} s are left."
+            : $" About {left.TotalMinutes:0} minutes are left.";
     }
 }

@@ -1,6 +1,8 @@
 namespace ActorUdp.TestKit.Comparisons;
 
-/// <summary>One fault with one column and one seed. It doesn't keep the network in memory. Times are seconds since the fault.</summary>
+/// <summary>
+/// One fault with one column and one seed. It doesn't keep the network in memory. Times are seconds since the fault.
+/// </summary>
 internal sealed record RunResult(ComparedFault Fault, ComparisonColumn Column, int Seed)
 {
     public required string[] Victims { get; init; }

@@ -29,6 +29,7 @@ internal static class TextTable
     private static string WithVerdict(ComparisonCell cell)
     {
         var verdict = Words.VerdictOf(cell);
-        return $"{Words.FigureOf(cell)}: {(cell.Verdict == ComparisonVerdict.NoDifference ? verdict : verdict.ToUpperInvariant())}";
+        return $"{Words.FigureOf(cell)}: "
+            + $"{(cell.Verdict == ComparisonVerdict.NoDifference ? verdict : verdict.ToUpperInvariant())}";
     }
 }

@@ -1,6 +1,8 @@
 namespace ActorUdp.TestKit.Comparisons;
 
-/// <summary>Draws a run as SVG: its events, and below them the failures and the slowest answer of each second. Lengths are pixels.</summary>
+/// <summary>
+/// Draws a run as SVG: its events, and below them the failures and the slowest answer of each second. Lengths are pixels.
+/// </summary>
 internal sealed class Timeline
 {
     private const double Width = 960, Left = 130, Right = 20;
@@ -35,7 +37,8 @@ internal sealed class Timeline
         var summary = $"{failed} of {run.Requests.Length} requests failed";
 
         page.Add($"<h3>{run.Column.Name} <small>{summary}</small></h3>");
-        page.Add($"""<div class="wide"><svg viewBox="0 0 {Width} {bottom + LineHeight + Gap}" role="img" aria-label="{summary}">""");
+        page.Add(
+            $"""<div class="wide"><svg viewBox="0 0 {Width} {bottom + LineHeight + Gap}" role="img" aria-label="{summary}">""");
         AddAxis(page, failuresTop, bottom);
         AddCaption(page, failuresTop, "failed requests", $"up to {_mostFailures} a second");
         AddCaption(page, answersTop, "slowest answer", $"1 ms to {_longestWait} s, log");
@@ -69,7 +72,9 @@ internal sealed class Timeline
     private static void AddLabel(Markup page, Label label)
     {
         var baseline = ((label.Line + 1) * LineHeight) - 3;
-        page.Add($"""<text class="label" x="{label.From}" y="{baseline}">{label.Text}<title>{label.At} s: {label.Whole}</title></text>""");
+        page.Add($"""
+            <text class="label" x="{label.From}" y="{baseline}">{label.Text}<title>{label.At} s: {label.Whole}</title></text>
+            """);
     }
 
     private double XOf(double seconds) => Left + ((Width - Left - Right) * (seconds - Start) / (_end - Start));
@@ -83,7 +88,8 @@ internal sealed class Timeline
             var text = whole.Length > LongestLabel ? $"{whole[..LongestLabel]}…" : whole;
             var length = text.Length * LetterWidth;
             var from = Math.Min(XOf(at), Width - length);
-            var covered = labels.Where(other => other.From < from + length + Gap && from < other.To + Gap).Select(other => other.Line);
+            var covered = labels.Where(other => other.From < from + length + Gap && from < other.To + Gap).Select(other =>
+                other.Line);
             var line = Enumerable.Range(0, labels.Count + 1).Except(covered).First();
             labels.Add(new(at, text, whole, XOf(at), from, from + length, line));
         }
@@ -121,7 +127,8 @@ internal sealed class Timeline
     {
         var height = Math.Max(1.5, share * ChartHeight);
         var width = 0.85 * (XOf(second + 1) - XOf(second));
-        page.Add($"""<rect class="{kind}" x="{XOf(second)}" y="{top + ChartHeight - height}" width="{width}" height="{height}">""");
+        page.Add(
+            $"""<rect class="{kind}" x="{XOf(second)}" y="{top + ChartHeight - height}" width="{width}" height="{height}">""");
         page.Add($"<title>Sent at {second} s: {text}</title></rect>");
     }
 

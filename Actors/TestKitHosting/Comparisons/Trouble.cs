@@ -64,7 +64,7 @@ internal sealed class Trouble(SimulatedNetwork network, Clockwork time, Load loa
     private async Task ReplaceAsync(string victim)
     {
         load.IsMoving = true;
-        if (network[victim].IsRunning)
+        if (network[victim].IsAlive)
             Shutdowns.Add(await Shutdown.OfAsync(network, [network[victim]], time.UntilAsync).ConfigureAwait(false));
         load.IsMoving = false;
         await time.PassAsync(Draw(1, 3)).ConfigureAwait(false);
@@ -84,13 +84,14 @@ internal sealed class Trouble(SimulatedNetwork network, Clockwork time, Load loa
     // The resolver may down either side, or both.
     private async Task SplitAsync(SimulatedNode victim)
     {
-        SimulatedNode[] running = [.. network.Nodes.Where(node => node.IsRunning && node.Host is not null)];
+        SimulatedNode[] running = [.. network.Nodes.Where(node => node.IsAlive && node.Host is not null)];
         CutOff(victim);
         network.Discards!.CutOff = victim.Name;
-        await time.UntilAsync(() => Array.Exists(running, node => !node.IsRunning) && time.IsWhole, _longestPartition).ConfigureAwait(false);
+        await time.UntilAsync(() => Array.Exists(running, node => !node.IsAlive) && time.IsWhole, _longestPartition)
+            .ConfigureAwait(false);
         network.Discards.CutOff = null;
         network.HealAll();
-        await RestartAsync([.. running.Where(node => !node.IsRunning).Select(node => node.Name)]).ConfigureAwait(false);
+        await RestartAsync([.. running.Where(node => !node.IsAlive).Select(node => node.Name)]).ConfigureAwait(false);
     }
 
     private void CutOff(SimulatedNode victim) =>
@@ -103,5 +104,6 @@ internal sealed class Trouble(SimulatedNetwork network, Clockwork time, Load loa
             await network.Restart(name).ConfigureAwait(false);
     }
 
-    private TimeSpan Draw(int fromSeconds, int toSeconds) => TimeSpan.FromMilliseconds(_random.Next(fromSeconds * 1000, toSeconds * 1000));
+    private TimeSpan Draw(int fromSeconds, int toSeconds) =>
+        TimeSpan.FromMilliseconds(_random.Next(fromSeconds * 1000, toSeconds * 1000));
 }

@@ -43,10 +43,12 @@ internal sealed class Witness
     {
         EventTap.Watch<ClusterEvent.IMemberEvent>(node.System, change =>
         {
-            // A node that ends sees all members removed.
             if (change is ClusterEvent.MemberUp)
                 Tell(change.Member, "is up");
-            else if (change is ClusterEvent.MemberRemoved { PreviousStatus: MemberStatus.Down } && !Cluster.Get(node.System).IsTerminated)
+
+            // A node that ends sees all members removed.
+            var isDowned = change is ClusterEvent.MemberRemoved { PreviousStatus: MemberStatus.Down };
+            if (isDowned && !Cluster.Get(node.System).IsTerminated)
                 Tell(change.Member, "is downed and removed");
         });
         EventTap.Watch<ClusterEvent.UnreachableMember>(node.System, change =>
@@ -68,7 +70,7 @@ internal sealed class Witness
 
     private void OnDeadLetter(SimulatedNode node, AllDeadLetters letter)
     {
-        if (node.IsRunning && letter is DeadLetter or Dropped)
+        if (node.IsAlive && letter is DeadLetter or Dropped)
             _network.Discards!.OnDeadLetter(letter);
     }
 }

@@ -5,7 +5,8 @@ namespace ActorUdp.TestKit.Comparisons;
 /// <summary>The texts that the table and the page have in common.</summary>
 internal static class Words
 {
-    private const string LaterStop = "With ActorUdp, a node can stop later, because it waits for its last messages (actor-udp.lossless-hand-off).";
+    private const string LaterStop =
+        "With ActorUdp, a node can stop later, because it waits for its last messages (actor-udp.lossless-hand-off).";
 
     public static string Of(ComparedFault fault) => fault switch
     {
@@ -39,7 +40,8 @@ internal static class Words
         return (cell.WorseSeeds, cell.BetterSeeds) switch
         {
             ( > 0 and var worse, > 0 and var better) => $"worse in {worse} and better in {better} of {seeds} seeds",
-            var (worse, better) when worse + better is var count and > 0 && count < seeds => $"{Of(cell.Verdict)} in {count} of {seeds} seeds",
+            var (worse, better) when worse + better is var count and > 0 && count < seeds =>
+                $"{Of(cell.Verdict)} in {count} of {seeds} seeds",
             _ => Of(cell.Verdict),
         };
     }
@@ -90,15 +92,20 @@ internal static class Words
         var seeds = result.Cells[0].Values.Count;
         return
         [
-            seeds == 1 ? "Each figure is from a single seed, so a difference may be chance." : $"Each figure is the median of {seeds} seeds, with their range.",
-            $"The verdicts compare with '{result.Columns[0]}'. \"No difference\" means that it is small, or that the seeds differ as much.",
-            "A single seed has a verdict of its own if one side has over three times as much harm as the other, and more than a little.",
+            seeds == 1
+                ? "Each figure is from a single seed, so a difference may be chance."
+                : $"Each figure is the median of {seeds} seeds, with their range.",
+            $"The verdicts compare with '{result.Columns[0]}'. \"No difference\" means that it is small, "
+                + "or that the seeds differ as much.",
+            "A single seed has a verdict of its own if one side has over three times as much harm as the other, "
+                + "and more than a little.",
             "Each attempt counts as a request. In an outage, requests fail, or take over a second longer than usual.",
             .. StopsLater(result) ? [LaterStop] : Array.Empty<string>(),
-            "Discarded messages are dead letters, and messages to a node that has ended, or across a long partition. Those in mailboxes "
-                + "don't count, and neither do those that Akka's singleton proxy drops from a full buffer.",
+            "Discarded messages are dead letters, and messages to a node that has ended, or across a long partition. "
+                + "Those in mailboxes don't count, and neither do those that Akka's singleton proxy drops from a full buffer.",
             "Dead letters that also come without a fault only count where they clearly exceed their usual rate.",
-            "Time is virtual, and TCP is simulated. So these aren't measurements of DotNetty, and they say nothing about throughput.",
+            "Time is virtual, and TCP is simulated. So these aren't measurements of DotNetty, "
+                + "and they say nothing about throughput.",
         ];
     }
 

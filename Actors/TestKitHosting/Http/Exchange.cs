@@ -9,7 +9,8 @@ namespace ActorUdp.TestKit.Http;
 /// <summary>One request to a <see cref="SimulatedServer"/>, with its response.</summary>
 internal sealed class Exchange : HttpResponseFeature, IHttpRequestLifetimeFeature, IHttpRequestBodyDetectionFeature
 {
-    private readonly TaskCompletionSource<HttpResponseMessage> _response = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<HttpResponseMessage> _response =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _ended = new();
     private readonly CancellationTokenSource _aborted = new();
     private readonly Stack<Func<Task>> _onStarting = [];

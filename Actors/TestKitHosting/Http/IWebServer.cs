@@ -13,7 +13,8 @@ internal interface IWebServer
     /// <param name="body">Its content.</param>
     /// <param name="client">Runs the code that waits for the content of the response.</param>
     /// <param name="cancellationToken">Aborts the request.</param>
-    Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, byte[] body, PipeScheduler client, CancellationToken cancellationToken);
+    Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, byte[] body, PipeScheduler client, CancellationToken cancellationToken);
 
     /// <summary>Ends the watchers of its static files.</summary>
     void ReleaseFiles();

@@ -35,14 +35,16 @@ internal sealed class LoadBalancer(SimulatedNetwork network, string[] names)
     private static bool Answers(SimulatedNode node) => SimulatedHandler.ServerOf(node) is { IsListening: true }
         && node is { IsPaused: false, Host.IsStopping: false, Network.Host.IsIsolated: false };
 
-    private static bool IsReadiness(HealthCheckRegistration check) => check.Tags.Contains("ready") || check.Tags.Contains("readiness");
+    private static bool IsReadiness(HealthCheckRegistration check) =>
+        check.Tags.Contains("ready") || check.Tags.Contains("readiness");
 
     private void WarnIfEarly(SimulatedNode node)
     {
         if (network.Requests is { } requests && Membership.IsJoining(node))
         {
-            requests.Warn("A node has got HTTP requests before it had joined the cluster. They can fail by chance, with any transport. "
-                + "Add a readiness check, such as WithAkkaClusterReadinessCheck().");
+            requests.Warn(
+                "A node has got HTTP requests before it had joined the cluster. They can fail by chance, with any transport. "
+                    + "Add a readiness check, such as WithAkkaClusterReadinessCheck().");
         }
     }
 

@@ -19,7 +19,8 @@ internal sealed class ResponseStream(Func<ReadOnlyMemory<byte>, Task> write) : S
     public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
-    public override void Write(byte[] buffer, int offset, int count) => write(buffer.AsMemory(offset, count)).GetAwaiter().GetResult();
+    public override void Write(byte[] buffer, int offset, int count) =>
+        write(buffer.AsMemory(offset, count)).GetAwaiter().GetResult();
 
     public override Task FlushAsync(CancellationToken cancellationToken) => WriteAsync([], 0, 0, cancellationToken);
 

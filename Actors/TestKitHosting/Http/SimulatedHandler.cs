@@ -31,7 +31,10 @@ internal sealed class SimulatedHandler(SimulatedNetwork network, Func<Task<Simul
     {
         var needsHttp2 = request.Version.Major > 1 && request.VersionPolicy != HttpVersionPolicy.RequestVersionOrLower;
         if (needsHttp2 || request.Headers.Upgrade.Count > 0)
-            throw new NotSupportedException("WebSockets and HTTP/2, and so gRPC, aren't simulated. Call the service with a node's Run.");
+        {
+            throw new NotSupportedException(
+                "WebSockets and HTTP/2, and so gRPC, aren't simulated. Call the service with a node's Run.");
+        }
         var counted = network.Requests?.Begin($"{request.Method} {request.RequestUri!.AbsolutePath}", NodeProcess.Current);
         try
         {
@@ -50,7 +53,9 @@ internal sealed class SimulatedHandler(SimulatedNetwork network, Func<Task<Simul
     private static void Count(Request? request, HttpResponseMessage response)
     {
         var status = $"status {(int)response.StatusCode} ({response.ReasonPhrase})";
-        if (response.StatusCode is >= HttpStatusCode.InternalServerError or HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests)
+        var hasFailed = response.StatusCode
+            is >= HttpStatusCode.InternalServerError or HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests;
+        if (hasFailed)
             request?.Fail(status);
         else
             request?.Answer(doubt: response.StatusCode >= HttpStatusCode.BadRequest ? status : null);
@@ -78,7 +83,9 @@ internal sealed class SimulatedHandler(SimulatedNetwork network, Func<Task<Simul
 
     private async Task<HttpResponseMessage> CarryAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
+        var body = request.Content is null
+            ? []
+            : await request.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
         await TravelAsync(cancellationToken).ConfigureAwait(false);
         if (await choose().WaitAsync(cancellationToken).ConfigureAwait(false) is not { } node)
             return new(HttpStatusCode.ServiceUnavailable) { RequestMessage = request, ReasonPhrase = NoneIsReady };
@@ -87,9 +94,11 @@ internal sealed class SimulatedHandler(SimulatedNetwork network, Func<Task<Simul
         if (ServerOf(network[node.Name]) is not { IsListening: true } server)
         {
             var refusal = new SocketException((int)SocketError.ConnectionRefused);
-            throw new HttpRequestException(HttpRequestError.ConnectionError, $"The web server of {node.Name} doesn't listen.", refusal);
+            throw new HttpRequestException(
+                HttpRequestError.ConnectionError, $"The web server of {node.Name} doesn't listen.", refusal);
         }
-        return await server.SendAsync(request, body, new ClientTurns(_turns, NodeProcess.Current), cancellationToken).ConfigureAwait(false);
+        return await server.SendAsync(request, body, new ClientTurns(_turns, NodeProcess.Current), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     private async Task TravelAsync(CancellationToken cancellationToken)
@@ -97,7 +106,8 @@ internal sealed class SimulatedHandler(SimulatedNetwork network, Func<Task<Simul
         var arrival = Task.Delay(_latency, network.Clock, cancellationToken);
         try
         {
-            await (NodeProcess.Current is null ? arrival.WaitAsync(network.Patience, cancellationToken) : arrival).ConfigureAwait(false);
+            await (NodeProcess.Current is null ? arrival.WaitAsync(network.RealTimeLimit, cancellationToken) : arrival)
+                .ConfigureAwait(false);
         }
         catch (TimeoutException)
         {

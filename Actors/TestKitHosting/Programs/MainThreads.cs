@@ -6,14 +6,14 @@ using Microsoft.Extensions.Hosting;
 namespace ActorUdp.TestKit.Programs;
 
 /// <summary>
-/// Runs an entry point, which blocks until its program ends. Each of its steps gets a thread that borrows the turn. When that thread
-/// waits for a task, it returns the turn, so virtual time goes on. Thread-safe.
+/// Runs an entry point, which blocks until its program ends. Each of its steps gets a thread that borrows the turn. When that
+/// thread waits for a task, it returns the turn, so virtual time goes on. Thread-safe.
 /// </summary>
 /// <param name="turns">The network's turns.</param>
 /// <param name="process">The program's process.</param>
-/// <param name="patience">For how much real time a thread may keep the turn.</param>
+/// <param name="realTimeLimit">For how much real time a thread may keep the turn.</param>
 /// <param name="failed">Gets an unhandled exception.</param>
-internal sealed class MainThreads(Turns turns, NodeProcess process, TimeSpan patience, Action<Exception> failed)
+internal sealed class MainThreads(Turns turns, NodeProcess process, TimeSpan realTimeLimit, Action<Exception> failed)
 {
     private readonly List<Step> _steps = [];
     private volatile bool _isAborted;
@@ -48,22 +48,24 @@ internal sealed class MainThreads(Turns turns, NodeProcess process, TimeSpan pat
         foreach (var step in waiting)
         {
             step.Lent.Release();
-            step.Returned.Wait(patience);
+            step.Returned.Wait(realTimeLimit);
         }
     }
 
     private void Lend(Step step) => turns.Lend(step.Thread, () =>
     {
         step.Lent.Release();
-        if (step.Returned.Wait(patience))
+        if (step.Returned.Wait(realTimeLimit))
             return;
         lock (_steps)
             _steps.Remove(step);
 
         // A client may repeat a refused connection until its timeout, which doesn't pass meanwhile.
         var warnings = string.Concat(process.Warnings.All.Select(warning => $" {warning}"));
-        failed(new TimeoutException($"The program's entry point has blocked for {patience} of real time. It may only wait for "
-            + $"tasks, events, semaphores, threads or the console. If it only needs longer, raise the network's patience.{warnings}"));
+        failed(
+            new TimeoutException($"The program's entry point has blocked for {realTimeLimit} of real time. It may only wait for "
+                + "tasks, events, semaphores, threads or the console. "
+                + $"If it only needs longer, raise the network's patience.{warnings}"));
     });
 
     private void Run(Step step, Action code)

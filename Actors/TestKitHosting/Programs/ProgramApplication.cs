@@ -12,8 +12,8 @@ using Microsoft.Extensions.Hosting;
 namespace ActorUdp.TestKit.Programs;
 
 /// <summary>
-/// Runs the application's entry point, which creates its actor system by itself or with Akka.Hosting. It may build, start and stop one
-/// host. The process ends when the entry point does.
+/// Runs the application's entry point, which creates its actor system by itself or with Akka.Hosting. It may build, start and
+/// stop one host. The process ends when the entry point does.
 /// </summary>
 internal sealed class ProgramApplication : HostedApplication
 {
@@ -38,7 +38,7 @@ internal sealed class ProgramApplication : HostedApplication
         _node = node;
         _options = options;
         _environment = new(entryPoint.Module.Assembly, options, node.Process, Exit) { SystemFactory = CreateOwnSystem };
-        _main = new(network.Virtual("CreateProgram").Turns, node.Process, network.Patience, Fail);
+        _main = new(network.Virtual("CreateProgram").Turns, node.Process, network.RealTimeLimit, Fail);
         node.Process.Environment = _environment;
         FrameworkEvents.Watch(node.Process, OnBuilding);
         _main.Post(() => Run(entryPoint));
@@ -106,8 +106,8 @@ internal sealed class ProgramApplication : HostedApplication
     }
 
     private void FailIfNotBuilt(int code) => _built.TrySetException(new InvalidOperationException(
-        $"The program of '{_node.Name}' has ended with code {code}, before it called ActorSystem.Create or started a host with AddAkka, "
-        + "so look at its output, and give it the Arguments or Settings with which it starts a node."));
+        $"The program of '{_node.Name}' has ended with code {code}, before it called ActorSystem.Create or started a "
+        + "host with AddAkka, so look at its output, and give it the Arguments or Settings with which it starts a node."));
 
     private ActorSystem? CreateOwnSystem(string name, ActorSystemSetup setup)
     {
@@ -132,8 +132,8 @@ internal sealed class ProgramApplication : HostedApplication
         if (_node.Process.System is not null)
         {
             throw new NotSupportedException(
-                $"'{_node.Name}' creates a second actor system, but a node has only one, so give the program Arguments or Settings "
-                + "with which it creates one, or call CreateNode for each.");
+                $"'{_node.Name}' creates a second actor system, but a node has only one, "
+                + "so give the program Arguments or Settings with which it creates one, or call CreateNode for each.");
         }
     }
 
@@ -151,7 +151,9 @@ internal sealed class ProgramApplication : HostedApplication
         }
     }
 
-    /// <summary>An entry point that waits for the console never learns that its system has ended. An orchestrator would.</summary>
+    /// <summary>
+    /// An entry point that waits for the console never learns that its system has ended. An orchestrator would.
+    /// </summary>
     private async Task EndWithSystemAsync()
     {
         await Task.WhenAny(_node.Process.System!.WhenTerminated).ConfigureAwait(true);
@@ -203,7 +205,10 @@ internal sealed class ProgramApplication : HostedApplication
     private IServiceCollection Change(IServiceCollection services)
     {
         if (_hasHost)
-            throw new NotSupportedException($"'{_node.Name}' builds a second host, but only one is simulated. Turn the other one off.");
+        {
+            throw new NotSupportedException(
+                $"'{_node.Name}' builds a second host, but only one is simulated. Turn the other one off.");
+        }
         _hasHost = true;
         _options.ServiceChanges?.Invoke(services);
         _usesAkkaHosting = services.Any(IsOfAkkaHosting);
@@ -232,7 +237,9 @@ internal sealed class ProgramApplication : HostedApplication
     // The services of a killed program may wait for its tasks.
     private ValueTask DisposeHostAsync() => _node.Process.HasEnded ? ValueTask.CompletedTask : base.DisposeAsync();
 
-    /// <summary>The host as the program sees it. With Akka.Hosting, the node starts the real one, after it has joined the network.</summary>
+    /// <summary>
+    /// The host as the program sees it. With Akka.Hosting, the node starts the real one, after it has joined the network.
+    /// </summary>
     private sealed class ProgramsHost(ProgramApplication program) : IHost, IAsyncDisposable
     {
         public IServiceProvider Services => program.Services;

@@ -42,7 +42,8 @@ internal sealed class ProgramEnvironment : IProgramEnvironment, IDisposable
         {
             [HostDefaults.ApplicationKey] = assembly,
             [HostDefaults.ContentRootKey] = Folder,
-            [HostDefaults.EnvironmentKey] = _settings.FirstOrDefault(setting => NamesEnvironment(setting.Key)).Value ?? options.Environment,
+            [HostDefaults.EnvironmentKey] = _settings.FirstOrDefault(setting => NamesEnvironment(setting.Key)).Value
+                ?? options.Environment,
 
             // Each watcher of files needs a real thread.
             ["hostBuilder:reloadConfigOnChange"] = "false",

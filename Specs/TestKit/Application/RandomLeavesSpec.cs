@@ -30,30 +30,31 @@ public sealed class RandomLeavesSpec(ITestOutputHelper output)
     [Theory]
     [Trait("Runs", "Audit")]
     [MemberData(nameof(Seeds))]
-    public Task After_a_crash_or_a_partition_nothing_hangs_or_runs_twice(int seed) => Run(seed, async (service, random, leaving) =>
-    {
-        await service.Network.Advance(TimeSpan.FromSeconds(3 * Math.Pow(random.NextDouble(), 2)));
-        string[] all = [.. leaving.Concat(service.Staying).Where(name => service.Network[name].IsRunning)];
-        var victim = all[random.Next(3) == 0 ? random.Next(all.Length) : 0];
-        var crashes = random.Next(3) == 0;
-        service.Note(victim, crashes ? "crashes" : "is cut off");
-        if (crashes)
-            await service.Crash(victim);
-        foreach (var other in all.Where(other => other != victim && !crashes))
-            service.Network.Between(victim, other).Blackhole();
-        await service.Work(TimeSpan.Zero, rate: 0);
-
-        // Each second, requests start the entities wherever that is possible.
-        for (var second = 0; second < 90; second++)
+    public Task After_a_crash_or_a_partition_nothing_hangs_or_runs_twice(int seed) =>
+        Run(seed, async (service, random, leaving) =>
         {
-            await service.Work(TimeSpan.FromSeconds(0.05), Rate);
-            await service.Work(TimeSpan.FromSeconds(0.95), rate: 0);
-        }
-        await service.HasEnded([.. leaving.Where(name => service.IsShuttingDown(name))]);
-        var since = service.Now;
-        await service.Work(TimeSpan.FromSeconds(1), Rate);
-        return since;
-    });
+            await service.Network.Advance(TimeSpan.FromSeconds(3 * Math.Pow(random.NextDouble(), 2)));
+            string[] all = [.. leaving.Concat(service.Staying).Where(name => service.Network[name].IsRunning)];
+            var victim = all[random.Next(3) == 0 ? random.Next(all.Length) : 0];
+            var crashes = random.Next(3) == 0;
+            service.Note(victim, crashes ? "crashes" : "is cut off");
+            if (crashes)
+                await service.Crash(victim);
+            foreach (var other in all.Where(other => other != victim && !crashes))
+                service.Network.Between(victim, other).Blackhole();
+            await service.Work(TimeSpan.Zero, rate: 0);
+
+            // Each second, requests start the entities wherever that is possible.
+            for (var second = 0; second < 90; second++)
+            {
+                await service.Work(TimeSpan.FromSeconds(0.05), Rate);
+                await service.Work(TimeSpan.FromSeconds(0.95), rate: 0);
+            }
+            await service.HasEnded([.. leaving.Where(name => service.IsShuttingDown(name))]);
+            var since = service.Now;
+            await service.Work(TimeSpan.FromSeconds(1), Rate);
+            return since;
+        });
 
     /// <param name="seed">The seed.</param>
     /// <param name="finish">Continues when the nodes have begun to leave. Returns from when on requests must arrive.</param>
@@ -81,7 +82,8 @@ public sealed class RandomLeavesSpec(ITestOutputHelper output)
                    from one in kind.Value.Harms
                    where one.Entries.Count > 0 && !(MayLose(kind.Key) && one.Entries == kind.Value.Lost)
                    let first = one.Entries[0]
-                   select $"{kind.Key}: {one.Entries.Count} {one.Name}, first at {(double)first.At / Stopwatch.Frequency:0.00} s on "
+                   let seconds = (double)first.At / Stopwatch.Frequency
+                   select $"{kind.Key}: {one.Entries.Count} {one.Name}, first at {seconds:0.00} s on "
                        + $"{first.Node}, from {first.Request?.Node} to {first.Request?.To ?? first.Actor}",
             ];
             Assert.True(harm is [], string.Join('\n', harm));
@@ -92,7 +94,8 @@ public sealed class RandomLeavesSpec(ITestOutputHelper output)
             output.WriteLine(settings + string.Join('\n', service.Log));
         }
 
-        // The carts' children are nearly always busy, so they can have more work than the default waits for. A warning must say so.
+        // The carts' children are nearly always busy, so they can have more work than the default waits for.
+        // A warning must say so.
         bool MayLose(Traffic kind) => kind.HasRule() || (kind == Traffic.Children && service.Log.Any(NamesBacklog));
 
         static bool NamesBacklog(string line) => line.Contains("/cart-Children-", StringComparison.Ordinal)

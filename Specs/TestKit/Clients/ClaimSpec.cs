@@ -66,7 +66,8 @@ public sealed class ClaimSpec : NetworkSpec
         await Network.Until(CoordinatedShutdown.Get(member.System).Run(CoordinatedShutdown.ClrExitReason.Instance), S(30));
         await Network.Advance(S(20));
 
-        Assert.DoesNotContain(All<Warning>(warnings), line => $"{line.Message}".Contains("stopped answering", StringComparison.Ordinal));
+        Assert.DoesNotContain(
+            All<Warning>(warnings), line => $"{line.Message}".Contains("stopped answering", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -43,7 +43,8 @@ public sealed class HiddenMemberSpec : NetworkSpec
         Assert.Empty(All(warnings));
         await Network.Advance(S(100));
 
-        Assert.Contains("hidden:9000 couldn't be dialed for a minute", $"{Assert.Single(All(warnings))}", StringComparison.Ordinal);
+        Assert.Contains(
+            "hidden:9000 couldn't be dialed for a minute", $"{Assert.Single(All(warnings))}", StringComparison.Ordinal);
         Assert.Equal(["hidden:9000"], All<PeerConnected>(events).Select(connected => connected.Peer.HostAndPort).Distinct());
     }
 

@@ -15,7 +15,8 @@ public sealed class RandomReachSpec
     private static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(100);
 
     public static TheoryData<int> All => [.. Enumerable.Range(
-        (int)SpecSeed.Value, int.TryParse(Environment.GetEnvironmentVariable("ACTORUDP_REACH_SEEDS"), out var count) ? count : Seeds)];
+        (int)SpecSeed.Value,
+        int.TryParse(Environment.GetEnvironmentVariable("ACTORUDP_REACH_SEEDS"), out var count) ? count : Seeds)];
 
     [Theory]
     [Trait("Category", "Slow")]
@@ -29,7 +30,8 @@ public sealed class RandomReachSpec
         string[] names = [.. Enumerable.Range(0, random.Next(2, 5)).Select(n => $"c{n}")];
         var nats = DrawRouters(network, names, random);
         Party[] clients = [.. names.Select(name => DrawClient(network, name, random))];
-        network.Everywhere().Delay(TimeSpan.FromMilliseconds(random.GetItems([0.1, 2, 30, 150], 1)[0])).Lose(random.Next(3) * 0.02);
+        network.Everywhere().Delay(TimeSpan.FromMilliseconds(random.GetItems([0.1, 2, 30, 150], 1)[0]))
+            .Lose(random.Next(3) * 0.02);
         var senders = new IActorRef[clients.Length];
         List<(Task<string> Answer, string Expected)> asks = [];
         for (var n = 0; n < clients.Length; n++)
@@ -92,10 +94,14 @@ public sealed class RandomReachSpec
     private static List<SimulatedNat> DrawRouters(SimulatedNetwork network, string[] names, Random random)
     {
         var kinds = names.ToLookup(_ => random.GetItems(["none", "firewall", "nat 1", "nat 1", "nat 2"], 1)[0]);
-        var nats = kinds.Where(kind => kind.Key.StartsWith("nat", StringComparison.Ordinal)).Select(kind => network.CreateNat([.. kind]));
+        var nats = kinds.Where(kind => kind.Key.StartsWith("nat", StringComparison.Ordinal)).Select(kind =>
+            network.CreateNat([.. kind]));
         return [.. nats, .. kinds["firewall"].Select(name => network.CreateFirewall(name))];
     }
 
     private static Party DrawClient(SimulatedNetwork network, string name, Random random) =>
-        new(network, name, claims: random.GetItems([name, name, "localhost", "localhost", "192.168.1.7", "neighbour", "c0"], 1)[0]);
+        new(
+            network,
+            name,
+            claims: random.GetItems([name, name, "localhost", "localhost", "192.168.1.7", "neighbour", "c0"], 1)[0]);
 }

@@ -159,7 +159,9 @@ internal sealed record Application(string[] Nodes, int[] Leaving, params Stage[]
     /// <summary>The milliseconds from the burst to the leave. If they are negative, the leave comes first.</summary>
     public int Lead { get; init; } = 150;
 
-    /// <summary>An entity outside the way of the orders. It gets orders of its own just before the leave, which aren't counted.</summary>
+    /// <summary>
+    /// An entity outside the way of the orders. It gets orders of its own just before the leave, which aren't counted.
+    /// </summary>
     public (Stage Stage, int Orders)? Bystander { get; init; }
 
     /// <summary>In seconds.</summary>

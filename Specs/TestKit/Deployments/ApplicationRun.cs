@@ -158,7 +158,8 @@ internal sealed class ApplicationRun : SimulatedCluster
     private void Leave(int node, ActorSystem system)
     {
         var shutdown = CoordinatedShutdown.Get(system);
-        var hasPhases = system.Settings.Config.GetString("actor-udp.lossless-hand-off") != "off" && _application.Nodes[node] != "";
+        var hasPhases = system.Settings.Config.GetString("actor-udp.lossless-hand-off") != "off"
+            && _application.Nodes[node] != "";
         foreach (var phase in _phases.Where(_ => hasPhases).SelectMany(phase => (string[])[phase.Own, phase.Next]))
         {
             shutdown.AddTask(phase, "note", () =>
@@ -195,7 +196,8 @@ internal sealed class ApplicationRun : SimulatedCluster
         var sharding = ClusterSharding.Get(system);
         if (!stage.IsSingleton)
         {
-            var extractor = new StrictExtractor(Network, HashCodeMessageExtractor.Create(10, message => (message as Order)?.Entity));
+            var extractor = new StrictExtractor(
+                Network, HashCodeMessageExtractor.Create(10, message => (message as Order)?.Entity));
             var options = ClusterShardingSettings.Create(system).WithRole(stage.Role);
             var placement = _application.IsOnOldest ? new Placement("a") : sharding.DefaultShardAllocationStrategy(options);
             return hosts

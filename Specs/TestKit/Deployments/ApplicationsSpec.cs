@@ -148,7 +148,8 @@ public sealed class ApplicationsSpec
             Child = busy == "child" ? 40 : 0,
         };
 
-        var run = await ApplicationRun.Of(new(["x", "x"], [0], stage) { Orders = 4, Write = 40, IsSteady = true, GracePeriod = 30 });
+        var run = await ApplicationRun.Of(
+            new(["x", "x"], [0], stage) { Orders = 4, Write = 40, IsSteady = true, GracePeriod = 30 });
 
         IsFlawless(run);
         Assert.InRange(run.Waited(phases: 2), 0, 1);
@@ -160,7 +161,8 @@ public sealed class ApplicationsSpec
     [InlineData(false, 2_500, 1)]
     [InlineData(true, 400, 4)]
     [InlineData(true, 2_000, 1)]
-    public async Task With_ten_seconds_the_wait_for_a_running_handler_leaves_time_for_the_next_ones(bool isSingleton, int child, int open)
+    public async Task With_ten_seconds_the_wait_for_a_running_handler_leaves_time_for_the_next_ones(
+        bool isSingleton, int child, int open)
     {
         var stage = new Stage("x") { IsSingleton = isSingleton, Await = 1, Child = child };
 

@@ -30,7 +30,8 @@ public sealed class DefaultLeaveSpec
     [InlineData(false)]
     public async Task A_backlog_is_not_waited_for_and_the_warning_names_the_setting(bool isSingleton)
     {
-        var run = await ApplicationRun.Of(new(["x", "x"], [0], _stored with { IsSingleton = isSingleton }) { Orders = 80 }, settings: "");
+        var run = await ApplicationRun.Of(
+            new(["x", "x"], [0], _stored with { IsSingleton = isSingleton }) { Orders = 80 }, settings: "");
 
         Assert.InRange(run.Waited(phases: 2), 0, 0.6);
         Assert.Contains("actor-udp.lossless-hand-off = on", Assert.Single(run.Warnings), StringComparison.Ordinal);

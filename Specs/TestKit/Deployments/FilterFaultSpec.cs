@@ -100,7 +100,8 @@ public sealed class FilterFaultSpec
         Assert.Empty(cluster.Network["b"].Udp.Core.Problems());
     }
 
-    private static FieldInfo FieldOf(object owner, string name) => owner.GetType().GetField(name, BindingFlags.Instance | BindingFlags.NonPublic)!;
+    private static FieldInfo FieldOf(object owner, string name) =>
+        owner.GetType().GetField(name, BindingFlags.Instance | BindingFlags.NonPublic)!;
 
     private static void Break(object owner, string field) => FieldOf(owner, field).SetValue(owner, null);
 
@@ -108,7 +109,9 @@ public sealed class FilterFaultSpec
     {
         Assert.Empty(await cluster.Settle());
         Assert.Empty(cluster.Network.Lives.Duplicates);
-        Assert.Single(cluster.Warnings, line => line.Contains($"has failed at {actor} (NullReferenceException)", StringComparison.Ordinal));
-        Assert.Contains(cluster.Network[node].Udp.Core.Problems(), problem => problem is { Kind: NodeProblemKind.FeatureOff, IsBad: false });
+        Assert.Single(
+            cluster.Warnings, line => line.Contains($"has failed at {actor} (NullReferenceException)", StringComparison.Ordinal));
+        Assert.Contains(
+            cluster.Network[node].Udp.Core.Problems(), problem => problem is { Kind: NodeProblemKind.FeatureOff, IsBad: false });
     }
 }

@@ -1,6 +1,8 @@
 namespace ActorUdp.Specs.TestKit.Deployments;
 
-/// <summary>The oldest members leave together. The seed draws their number, order and pauses, and which nodes have the long waits.</summary>
+/// <summary>
+/// The oldest members leave together. The seed draws their number, order and pauses, and which nodes have the long waits.
+/// </summary>
 [Trait("Category", "Slow")]
 public sealed class ManyLeaversSpec
 {

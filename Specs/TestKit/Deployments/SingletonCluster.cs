@@ -3,7 +3,9 @@ using Akka.Cluster.Tools.Singleton;
 
 namespace ActorUdp.Specs.TestKit.Deployments;
 
-/// <summary>A <see cref="DeployedCluster"/> with a persistent singleton. That and all shards begin on a, and p keeps sending to them.</summary>
+/// <summary>
+/// A <see cref="DeployedCluster"/> with a persistent singleton. That and all shards begin on a, and p keeps sending to them.
+/// </summary>
 internal sealed class SingletonCluster : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<string, IActorRef> _proxies = [];

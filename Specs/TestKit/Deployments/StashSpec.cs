@@ -15,7 +15,8 @@ public sealed class StashSpec : NetworkSpec
     public async Task The_oldest_request_only_changes_when_one_is_taken(string requests, bool takesOne, bool changes)
     {
         var actor = Network.CreateNode("a").System.ActorOf(Props.Create<Stasher>());
-        await Network.AtOnce(() => requests.ToList().ForEach(letter => actor.Tell(string.Intern($"{letter}"), ActorRefs.NoSender)));
+        await Network.AtOnce(
+            () => requests.ToList().ForEach(letter => actor.Tell(string.Intern($"{letter}"), ActorRefs.NoSender)));
         await Network.Advance(Ms(1));
         var before = ActorInternals.LoadOf(actor).FirstStashed;
 

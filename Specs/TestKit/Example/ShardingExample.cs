@@ -21,7 +21,8 @@ public sealed class OrderShardingSpec : TestKit
         IActorRef[] regions = [.. new[] { "a", "b", "c" }.Select(StartRegion)];
 
         // Akka moves shards to nodes that start later, and entities then start again. So wait for all nodes.
-        while ((await _network.Until(regions[0].Ask<CurrentRegions>(GetCurrentRegions.Instance), _limit)).Regions.Count < regions.Length)
+        while ((await _network.Until(regions[0].Ask<CurrentRegions>(GetCurrentRegions.Instance), _limit)).Regions.Count
+            < regions.Length)
         {
             Assert.True(_network.Elapsed < _limit, "Not all regions have registered.");
             await _network.Advance(TimeSpan.FromSeconds(1));

@@ -44,7 +44,8 @@ public sealed class BusyNodeSpec : NetworkSpec
         await shop.Pass(S(8));
         Assert.NotEmpty(shop["a"].State.Unreachable);
         Assert.Equal(RemotePeerState.Busy, StateOf(shop, "z"));
-        Assert.Contains(shop.Network["a"].Udp.Core.Services.Remoting!.Members, member => member is { State: "Busy", IsUnreachable: true });
+        Assert.Contains(
+            shop.Network["a"].Udp.Core.Services.Remoting!.Members, member => member is { State: "Busy", IsUnreachable: true });
         shop.Network.Resume("z");
         await shop.Pass(S(5));
 
@@ -214,7 +215,8 @@ public sealed class BusyNodeSpec : NetworkSpec
         Assert.All(shop.Network["d"].Udp.Core.Services.Remoting!.Members, member => Assert.Equal("ready", member.Failover));
         shop.Network.Block(blocked);
         await shop.Pass(S(5));
-        Assert.Contains(shop.Network["d"].Udp.Core.Services.Remoting!.Members, member => member.Failover == $"waits for {blocked}:9000");
+        Assert.Contains(
+            shop.Network["d"].Udp.Core.Services.Remoting!.Members, member => member.Failover == $"waits for {blocked}:9000");
 
         await shop.Crash(victim);
         await shop.Pass(S(seconds));

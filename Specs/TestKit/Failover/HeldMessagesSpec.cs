@@ -9,7 +9,9 @@ using Akka.Cluster.Tools.Singleton;
 
 namespace ActorUdp.Specs.TestKit.Failover;
 
-/// <summary>Node b sends numbers to the singleton and to an entity of node a, and a stops responding. Each entity has a shard.</summary>
+/// <summary>
+/// Node b sends numbers to the singleton and to an entity of node a, and a stops responding. Each entity has a shard.
+/// </summary>
 public sealed class HeldMessagesSpec : IAsyncLifetime
 {
     private const string Singleton = "singleton", Long = "actor-udp.hold-messages = on";
@@ -54,7 +56,8 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
 
         // Akka removes their callers on the thread pool, for which virtual time doesn't wait.
         var callers = StatisticsInternals.CallersOf(_network["b"].System)!;
-        await Eventually.Holds(() => !callers.Values.Any(open => open is IRequest { Answer.IsCanceled: true }), () => "a caller stays");
+        await Eventually.Holds(
+            () => !callers.Values.Any(open => open is IRequest { Answer.IsCanceled: true }), () => "a caller stays");
         await _network.Advance(TimeSpan.FromSeconds(60));
 
         Assert.Equal(Enumerable.Range(1, count), HandledBy(_entity));
@@ -70,7 +73,8 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
     {
         const int Held = 50;
         var ofRegion = Math.Max(size, 10);
-        await StartAndCutOff($"{Long}, akka.cluster {{ singleton-proxy.buffer-size = {size}, sharding.buffer-size = {ofRegion} }}");
+        await StartAndCutOff(
+            $"{Long}, akka.cluster {{ singleton-proxy.buffer-size = {size}, sharding.buffer-size = {ofRegion} }}");
         await _network.Crash("a");
         await Send(Held);
         await _network.Until(() => Cluster.Get(_network["b"].System).State.Members.Count == 2, TimeSpan.FromMinutes(1));
@@ -175,7 +179,8 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
         await StartAndCutOff();
         await Send(100);
 
-        await _network.AtOnce(() => _ = CoordinatedShutdown.Get(_network["b"].System).Run(CoordinatedShutdown.ClrExitReason.Instance));
+        await _network.AtOnce(
+            () => _ = CoordinatedShutdown.Get(_network["b"].System).Run(CoordinatedShutdown.ClrExitReason.Instance));
         _network.HealAll();
         await _network.Advance(TimeSpan.FromSeconds(20));
 
@@ -208,12 +213,14 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
         foreach (var name in (string[])["a", "b", "c"])
         {
             _network.Alone(() => Start(name, settings));
-            await _network.Until(() => Cluster.Get(_network[name].System).SelfMember.Status == MemberStatus.Up, TimeSpan.FromSeconds(30));
+            await _network.Until(
+                () => Cluster.Get(_network[name].System).SelfMember.Status == MemberStatus.Up, TimeSpan.FromSeconds(30));
         }
         await _network.Advance(TimeSpan.FromSeconds(5));
         await Send(1, "x", "y", "z");
         await _network.Advance(TimeSpan.FromSeconds(1));
-        (_entity, _bystander) = (_handled.First(one => one.Node == "a").Message.To, _handled.First(one => one.Node == "c").Message.To);
+        (_entity, _bystander) =
+            (_handled.First(one => one.Node == "a").Message.To, _handled.First(one => one.Node == "c").Message.To);
         _handled.Clear();
     }
 
@@ -238,7 +245,8 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
         await _network.Advance(_noticed);
     }
 
-    private void Tell(string actor, int number) => (actor == Singleton ? _proxy : _region).Tell(new Numbered(actor, number), ActorRefs.NoSender);
+    private void Tell(string actor, int number) =>
+        (actor == Singleton ? _proxy : _region).Tell(new Numbered(actor, number), ActorRefs.NoSender);
 
     private void Start(string name, string settings)
     {
@@ -252,9 +260,13 @@ public sealed class HeldMessagesSpec : IAsyncLifetime
         var extractor = HashCodeMessageExtractor.Create(1_000, message => (message as Numbered)?.To);
         var region = ClusterSharding.Get(system).Start("numbers", props, ClusterShardingSettings.Create(system), extractor);
         system.ActorOf(ClusterSingletonManager.Props(props, ClusterSingletonManagerSettings.Create(system)), "manager");
-        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new WarningRecorder(_warnings))), typeof(Akka.Event.Warning));
+        system.EventStream.Subscribe(
+            system.ActorOf(Props.Create(() => new WarningRecorder(_warnings))), typeof(Akka.Event.Warning));
         if (name == "b")
-            (_region, _proxy) = (region, system.ActorOf(ClusterSingletonProxy.Props("/user/manager", ClusterSingletonProxySettings.Create(system))));
+        {
+            _region = region;
+            _proxy = system.ActorOf(ClusterSingletonProxy.Props("/user/manager", ClusterSingletonProxySettings.Create(system)));
+        }
     }
 
     private sealed record Numbered(string To, int Number);

@@ -10,7 +10,8 @@ namespace ActorUdp.Specs.TestKit.Failover;
 /// <summary>
 /// A cluster in virtual time whose nodes keep asking sharded entities and a singleton. It notes where these exist.
 /// </summary>
-internal sealed class ShopCluster(int seed, string settings, bool isThorough = false) : SimulatedCluster(NewNetwork(seed, isThorough))
+internal sealed class ShopCluster(int seed, string settings, bool isThorough = false)
+    : SimulatedCluster(NewNetwork(seed, isThorough))
 {
     public const string On = "actor-udp.fast-failover = on\n";
     public const string Off = "actor-udp { fast-failover = off, lossless-hand-off = off, busy-node-patience = off }\n";

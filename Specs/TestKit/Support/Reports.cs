@@ -16,10 +16,13 @@ internal static class Reports
     public static HealthCheckResult Health(this SimulatedNode node)
     {
         var registration = new HealthCheckRegistration(ActorUdpHostingExtensions.HealthCheck, _ => null!, null, null);
-        return new UdpHealthCheck().CheckHealthAsync(new AkkaHealthCheckContext(node.System) { Registration = registration }).Result;
+        return new UdpHealthCheck()
+            .CheckHealthAsync(new AkkaHealthCheckContext(node.System) { Registration = registration }).Result;
     }
 
-    /// <summary>Reads the health check, the dashboard and the metrics of all nodes that run, and checks their extractors.</summary>
+    /// <summary>
+    /// Reads the health check, the dashboard and the metrics of all nodes that run, and checks their extractors.
+    /// </summary>
     public static void ReadReports(this SimulatedNetwork network)
     {
         foreach (var node in network.Nodes.Where(node => node.IsRunning))

@@ -70,8 +70,10 @@ internal sealed class OverlapRun(Overlap overlap, SimulatedNetwork network)
         return run;
     }
 
-    public override string ToString() => FormattableString.Invariant(
-        $"faults {Faults.Length}, twice {Duplicates.Length}, half done {HalfDone}, gap {LongestGap:0.0} s, stop {LongestStop:0.0} s");
+    public override string ToString() => string.Create(
+        System.Globalization.CultureInfo.InvariantCulture,
+        $"faults {Faults.Length}, twice {Duplicates.Length}, half done {HalfDone}, gap {LongestGap:0.0} s, "
+            + $"stop {LongestStop:0.0} s");
 
     private async Task Start()
     {

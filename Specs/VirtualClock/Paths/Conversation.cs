@@ -55,7 +55,7 @@ internal sealed class Conversation : IAsyncDisposable
     /// <summary>The bytes of those requests, and of the answers that node a has got.</summary>
     public long DeliveredBytes { get; private set; }
 
-    /// <summary>What all processes of both nodes have sent in trains over TCP.</summary>
+    /// <summary>What all processes of both nodes have sent in batch frames over TCP.</summary>
     public long BytesInTrains => _systems.Sum(TcpPath.BytesInTrains);
 
     /// <summary>When each request was sent.</summary>

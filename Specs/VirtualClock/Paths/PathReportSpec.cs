@@ -53,7 +53,8 @@ public sealed class PathReportSpec : NetworkSpec
         foreach (var name in (string[])["a", "b"])
         {
             var node = Network.CreateHost(name, services => services
-                .AddAkka("app", akka => akka.AddHocon("akka.remote.dot-netty.tcp.port = 9000", HoconAddMode.Prepend).WithActorUdp())
+                .AddAkka(
+                    "app", akka => akka.AddHocon("akka.remote.dot-netty.tcp.port = 9000", HoconAddMode.Prepend).WithActorUdp())
                 .AddHealthChecks());
             await Until(node.Started);
 
@@ -79,7 +80,8 @@ public sealed class PathReportSpec : NetworkSpec
     {
         var node = Network["a"];
         HealthReport report = null!;
-        await Until(node.Run(async () => report = await node.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()));
+        await Until(
+            node.Run(async () => report = await node.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()));
         return report.Entries[ActorUdpHostingExtensions.HealthCheck];
     }
 }

@@ -1,6 +1,8 @@
 namespace ActorUdp.Specs.VirtualClock.Paths;
 
-/// <summary>The end of a TCP connection may be the end of its process. Later messages wait until it is known who answers.</summary>
+/// <summary>
+/// The end of a TCP connection may be the end of its process. Later messages wait until it is known who answers.
+/// </summary>
 public sealed class RestartOverTcpSpec
 {
     [Theory]

@@ -43,7 +43,8 @@ public sealed class PaymentSpec(ITestOutputHelper output)
             Assert.Equal(found.Message, (await Search(seeds: 1, found.Seed)).Message);
 
         Task<FaultSearchException> Search(int seeds, int first) =>
-            Assert.ThrowsAsync<FaultSearchException>(() => FaultSearch.RunThorough(network => Work(network, mistake), seeds, first));
+            Assert.ThrowsAsync<FaultSearchException>(
+                () => FaultSearch.RunThorough(network => Work(network, mistake), seeds, first));
     }
 
     [Theory]

@@ -22,7 +22,9 @@ public sealed class ComparisonSpec
     public async Task Fast_failover_is_better_after_a_crash_and_each_HTTP_request_counts_once()
     {
         var result = await FaultComparison.Run(
-            StartVotes, client => client.Http.PostAsJsonAsync($"polls/{client.Number % 10}", client.Number), options => Only(options, Crash));
+            StartVotes,
+            client => client.Http.PostAsJsonAsync($"polls/{client.Number % 10}", client.Number),
+            options => Only(options, Crash));
 
         var failed = result[Crash, FailedRequests, "Akka alone"].Median;
         Assert.InRange(failed, 100, 450);
@@ -41,7 +43,8 @@ public sealed class ComparisonSpec
     [Trait("Category", "Slow")]
     public async Task A_transport_that_loses_messages_silently_does_not_look_better()
     {
-        var result = await FaultComparison.Run(StartStores, AskStore, options => Only(options, SilentMachine, ComparisonColumn.ActorUdp));
+        var result = await FaultComparison.Run(
+            StartStores, AskStore, options => Only(options, SilentMachine, ComparisonColumn.ActorUdp));
 
         Assert.InRange(result[SilentMachine, DiscardedMessages, "Akka alone"].Median, 200, 600);
         Assert.Empty(result.Worse);
@@ -81,8 +84,10 @@ public sealed class ComparisonSpec
     [Trait("Runs", "Audit")]
     public async Task Long_holding_is_worse_for_an_application_that_redelivers()
     {
-        // A proxy holds no more than its buffer takes. With the default, the next singleton gets as many messages as with Akka alone.
-        var holding = new ComparisonColumn("holding", "actor-udp.hold-messages = on, akka.cluster.singleton-proxy.buffer-size = 10000");
+        // A proxy holds no more than its buffer takes. With the default, the next singleton gets as many messages as with Akka
+        // alone.
+        var holding = new ComparisonColumn(
+            "holding", "actor-udp.hold-messages = on, akka.cluster.singleton-proxy.buffer-size = 10000");
 
         var result = await FaultComparison.Run(
             network => StartStores(network, redelivers: true), AskStore, options => Only(options, Crash, holding));
@@ -179,7 +184,8 @@ public sealed class ComparisonSpec
     [Fact]
     public async Task An_invalid_option_is_named_with_its_value()
     {
-        var invalid = await Assert.ThrowsAsync<ArgumentException>(() => FaultComparison.Run(_ => { }, client: null, options => options.Seeds = 0));
+        var invalid = await Assert.ThrowsAsync<ArgumentException>(
+            () => FaultComparison.Run(_ => { }, client: null, options => options.Seeds = 0));
 
         Assert.Equal("The option Seeds has '0', but allowed are 1 to 1000.", invalid.Message);
     }
@@ -198,7 +204,8 @@ public sealed class ComparisonSpec
     [Fact]
     public async Task Answers_that_are_always_slow_are_no_outage_and_the_client_finds_a_running_node()
     {
-        var result = await CompareTwoStores(TimeSpan.FromSeconds(2), client => client.Actor<Store>().Ask<long>(1L, _timeout), Partition);
+        var result = await CompareTwoStores(
+            TimeSpan.FromSeconds(2), client => client.Actor<Store>().Ask<long>(1L, _timeout), Partition);
 
         Assert.Equal(2, result[Partition, SlowestAnswer, "ActorUdp"].Median, tolerance: 0.1);
         Assert.Equal(0, result[Partition, LongestOutage, "ActorUdp"].Median);
@@ -232,7 +239,8 @@ public sealed class ComparisonSpec
         var result = await CompareTwoStores(TimeSpan.Zero, AskUntilCrash, Crash);
 
         Assert.Contains(result.Warnings, warning => warning.Contains("The requests have stopped", StringComparison.Ordinal));
-        Assert.Contains(result.Warnings, warning => warning.Contains("an actor of a after that node had ended", StringComparison.Ordinal));
+        Assert.Contains(
+            result.Warnings, warning => warning.Contains("an actor of a after that node had ended", StringComparison.Ordinal));
 
         static Task AskUntilCrash(ComparisonClient client)
         {
@@ -241,7 +249,8 @@ public sealed class ComparisonSpec
         }
     }
 
-    private static Task<ComparisonResult> CompareTwoStores(TimeSpan delay, Func<ComparisonClient, Task> client, ComparedFault fault)
+    private static Task<ComparisonResult> CompareTwoStores(
+        TimeSpan delay, Func<ComparisonClient, Task> client, ComparedFault fault)
     {
         return FaultComparison.Run(Start, client, options =>
         {
@@ -255,7 +264,8 @@ public sealed class ComparisonSpec
                 network.CreateHost(name, services => services.AddAkka("app", akka => akka.WithActors(AddStore)));
         }
 
-        void AddStore(ActorSystem system, IActorRegistry registry) => registry.Register<Store>(system.ActorOf(Props.Create<Store>(delay)));
+        void AddStore(ActorSystem system, IActorRegistry registry) =>
+            registry.Register<Store>(system.ActorOf(Props.Create<Store>(delay)));
     }
 
     private static void Only(ComparisonOptions options, ComparedFault fault, ComparisonColumn? rival = null)
@@ -298,7 +308,8 @@ public sealed class ComparisonSpec
 
     private static Task AskStore(ComparisonClient client) => AskStore(client, "front");
 
-    private static Task<long> AskStore(ComparisonClient client, string node) => client.Actor<Store>(node).Ask<long>(-1L, _timeout);
+    private static Task<long> AskStore(ComparisonClient client, string node) =>
+        client.Actor<Store>(node).Ask<long>(-1L, _timeout);
 
     private sealed class Store : ReceiveActor
     {

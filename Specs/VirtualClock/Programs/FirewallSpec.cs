@@ -55,7 +55,8 @@ public sealed class FirewallSpec : NetworkSpec, IDisposable
         var node = Network.CreateProgram<PollsController>("a");
         using var listener = new TcpListener(IPAddress.Loopback, 0);
 
-        var lookup = await Assert.ThrowsAsync<SocketException>(() => Until(node.Run(() => Dns.GetHostAddressesAsync("db.invalid"))));
+        var lookup = await Assert.ThrowsAsync<SocketException>(
+            () => Until(node.Run(() => Dns.GetHostAddressesAsync("db.invalid"))));
         var port = await Assert.ThrowsAsync<SocketException>(() => Until(node.Run(async () => listener.Start())));
 
         Assert.Contains("may not connect to db.invalid", lookup.Message, StringComparison.Ordinal);
@@ -65,7 +66,8 @@ public sealed class FirewallSpec : NetworkSpec, IDisposable
     [Fact]
     public async Task An_allowed_name_is_reached_at_its_address_but_not_by_other_nodes()
     {
-        var program = Network.CreateProgram<PollsController>("a", options => options.AllowedTargets.Add($"localhost:{Target.Port}"));
+        var program = Network.CreateProgram<PollsController>(
+            "a", options => options.AllowedTargets.Add($"localhost:{Target.Port}"));
 
         await ConnectAsync(program);
         await Assert.ThrowsAsync<SocketException>(() => ConnectAsync(Start("b", _ => { })));

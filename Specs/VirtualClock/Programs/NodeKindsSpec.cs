@@ -93,16 +93,19 @@ public sealed class NodeKindsSpec : NetworkSpec
     {
         List<string> progress = [];
 
-        var result = await FaultComparison.Run(network => CreateThree(network, kind), client => Desk.AskAsync(client.System), options =>
-        {
-            options.Seeds = 1;
-            options.Faults = [ComparedFault.CrashAndRestart];
-            options.Interval = S(0.5);
-            options.Columns.Remove(ComparisonColumn.ActorUdp);
-            options.Progress = progress.Add;
-        });
+        var result = await FaultComparison.Run(
+            network => CreateThree(network, kind), client => Desk.AskAsync(client.System), options =>
+            {
+                options.Seeds = 1;
+                options.Faults = [ComparedFault.CrashAndRestart];
+                options.Interval = S(0.5);
+                options.Columns.Remove(ComparisonColumn.ActorUdp);
+                options.Progress = progress.Add;
+            });
 
-        Assert.Equal(ComparisonVerdict.Better, result[ComparedFault.CrashAndRestart, ComparedOutcome.LongestOutage, "Fast failover"].Verdict);
+        Assert.Equal(
+            ComparisonVerdict.Better,
+            result[ComparedFault.CrashAndRestart, ComparedOutcome.LongestOutage, "Fast failover"].Verdict);
         Assert.Contains(">a starts<", result.ToHtml(), StringComparison.Ordinal);
         Assert.StartsWith("Fast failover is better than Akka alone in", $"{result}", StringComparison.Ordinal);
         Assert.Equal("Run 2 of 2 has ended (Crash and restart, Fast failover, seed 1).", progress[^1]);
@@ -139,7 +142,8 @@ public sealed class NodeKindsSpec : NetworkSpec
                     .WithClustering()
                     .WithActors((system, _) => Desk.Start(system))));
             default:
-                var node = network.CreateNode(name, Desk.Hocon.Replace("127.0.0.1:4053", $"{name}:9000", StringComparison.Ordinal));
+                var node = network.CreateNode(
+                    name, Desk.Hocon.Replace("127.0.0.1:4053", $"{name}:9000", StringComparison.Ordinal));
                 Desk.Start(node.System);
                 return node;
         }

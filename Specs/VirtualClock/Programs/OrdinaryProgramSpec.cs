@@ -26,7 +26,8 @@ public sealed class OrdinaryProgramSpec : NetworkSpec
             .AddHealthChecks());
         HealthReport report = null!;
 
-        await Until(node.Run(async () => report = await node.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()));
+        await Until(
+            node.Run(async () => report = await node.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()));
 
         Assert.Equal(!isAkkaAlone, report.Entries.ContainsKey(ActorUdpHostingExtensions.HealthCheck));
     }
@@ -95,6 +96,7 @@ public sealed class OrdinaryProgramSpec : NetworkSpec
         Assert.Contains("may not connect", (await Until(outcome.Task))?.Message, StringComparison.Ordinal);
         Assert.False(server.Pending());
 
-        void Connect() => outcome.SetResult(Record.Exception(() => new TcpClient("127.0.0.1", ((IPEndPoint)server.LocalEndpoint).Port).Dispose()));
+        void Connect() => outcome.SetResult(
+            Record.Exception(() => new TcpClient("127.0.0.1", ((IPEndPoint)server.LocalEndpoint).Port).Dispose()));
     }
 }

@@ -76,7 +76,10 @@ public sealed class PlainProgramSpec : NetworkSpec
     {
         Start("other-name");
 
-        Assert.Contains("is named 'other', but its seed node is akka.tcp://polls@", Assert.Single(Network.Warnings), StringComparison.Ordinal);
+        Assert.Contains(
+            "is named 'other', but its seed node is akka.tcp://polls@",
+            Assert.Single(Network.Warnings),
+            StringComparison.Ordinal);
     }
 
     [Fact]

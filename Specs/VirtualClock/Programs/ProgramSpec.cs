@@ -61,7 +61,8 @@ public sealed class ProgramSpec : NetworkSpec
         AssertFails<PollsController>("'soon'", program => program.Arguments.Add("soon"));
         AssertFails<PollsController>("db.test:5432", program => program.AllowedTargets.Add("http://db"));
         AssertFails<PollsController>("no such folder", program => program.ContentRoot = "nowhere");
-        AssertFails<Poll>("AddAkka", program => program.ConfigureServices(all => all.RemoveAll<Akka.Hosting.AkkaConfigurationBuilder>()));
+        AssertFails<Poll>(
+            "AddAkka", program => program.ConfigureServices(all => all.RemoveAll<Akka.Hosting.AkkaConfigurationBuilder>()));
         AssertFails<Poll>("CreateDatabase");
         AssertFails<Cluster>("no entry point");
     }

@@ -15,7 +15,8 @@ public static class Desk
 
     public static void Start(ActorSystem system)
     {
-        system.ActorOf(ClusterSingletonManager.Props(Props.Create<Clerk>(), ClusterSingletonManagerSettings.Create(system)), "desks");
+        system.ActorOf(
+            ClusterSingletonManager.Props(Props.Create<Clerk>(), ClusterSingletonManagerSettings.Create(system)), "desks");
         system.ActorOf(ClusterSingletonProxy.Props("/user/desks", ClusterSingletonProxySettings.Create(system)), "desk");
     }
 

@@ -28,5 +28,6 @@ static void SetUp(AkkaConfigurationBuilder akka, IConfiguration settings) => akk
     .WithRemoting("127.0.0.1", 0)
     .WithClustering(new() { Roles = [settings["Role"]!] })
     .WithShardRegion<Poll>(
-        "polls", name => Props.Create<Poll>(name), Poll.Extractor, new() { Role = "worker", StateStoreMode = StateStoreMode.DData })
+        "polls", name => Props.Create<Poll>(name), Poll.Extractor,
+        new() { Role = "worker", StateStoreMode = StateStoreMode.DData })
     .WithSingleton<Tally>("tally", Tally.Supervised(settings.GetValue<bool>("StoresOffsetFirst")), new() { Role = "worker" });

@@ -38,7 +38,8 @@ public sealed class Tally : ReceivePersistentActor
 
     private void Follow() => Context.System.ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier)
         .EventsByTag("vote", Offset.Sequence(_offset))
-        .RunWith(Sink.ActorRef<EventEnvelope>(Self, PoisonPill.Instance, cause => new Status.Failure(cause)), Context.Materializer());
+        .RunWith(
+            Sink.ActorRef<EventEnvelope>(Self, PoisonPill.Instance, cause => new Status.Failure(cause)), Context.Materializer());
 
     private void Apply(Progress progress)
     {
