@@ -86,17 +86,17 @@ internal sealed class Announcer : UntypedActor, IWithTimers
 
     private void OnUnanswered(long token, Ask ask)
     {
-        var patience = _encoder.FormatPatience;
+        var timeout = _encoder.FormatTimeout;
         if (!ask.Reader.IsCurrent)
         {
             // The same process may be connected again later.
             Close(token);
             ask.Reader.OnAbandoned(ask.Format);
         }
-        else if (ask.Waited + _interval >= patience && ask.Reader.Peer.Snapshot.Responds)
+        else if (ask.Waited + _interval >= timeout && ask.Reader.Peer.Snapshot.Responds)
         {
             Close(token);
-            ask.Reader.GiveUpAnswers(_refs.Local, $"within {patience.TotalSeconds:0.###} s");
+            ask.Reader.GiveUpAnswers(_refs.Local, $"within {timeout.TotalSeconds:0.###} s");
         }
         else
         {

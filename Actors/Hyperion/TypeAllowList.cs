@@ -19,7 +19,7 @@ internal sealed partial class TypeAllowList : ITypeFilter
     private readonly FrozenSet<string> _names;
 
     private TypeAllowList(IEnumerable<Type> types) =>
-        _names = types.SelectMany(NeededFor).Select(type => Plain(type.AssemblyQualifiedName!)).ToFrozenSet(StringComparer.Ordinal);
+        _names = types.SelectMany(NeededFor).Select(type => WithoutVersions(type.AssemblyQualifiedName!)).ToFrozenSet(StringComparer.Ordinal);
 
     /// <param name="types">Assembly-qualified names, with or without versions.</param>
     /// <exception cref="ConfigurationException">A type does not exist.</exception>
@@ -30,7 +30,7 @@ internal sealed partial class TypeAllowList : ITypeFilter
     /// <inheritdoc/>
     public bool IsAllowed(string typeName)
     {
-        var name = Plain(typeName);
+        var name = WithoutVersions(typeName);
         return _names.Contains(name) || (TypeName.TryParse(name, out var type, _options) && IsAllowed(type));
     }
 
@@ -67,7 +67,7 @@ internal sealed partial class TypeAllowList : ITypeFilter
         [type, .. (type.HasElementType ? [type.GetElementType()!] : type.GetGenericArguments()).SelectMany(PartsOf)];
 
     /// <summary>Hyperion names types in full when it writes and without versions when it reads, with a mark for the core library.</summary>
-    private static string Plain(string name) => Versions().Replace(name, "");
+    private static string WithoutVersions(string name) => Versions().Replace(name, "");
 
     [GeneratedRegex(", Version=[^,\\]]*|, Culture=[^,\\]]*|, PublicKeyToken=[^,\\]]*|,%core%", RegexOptions.CultureInvariant)]
     private static partial Regex Versions();

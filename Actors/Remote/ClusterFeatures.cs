@@ -101,7 +101,7 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
         if (!settings.ClusterFeatures)
             return Features.None;
         if (node.Local.Checks.Works(JoinInternals.Feature(), "A first seed node that is refused starts a second cluster."))
-            _seeds = new SeedCheck(node.Local, node.Ports, IsConnectedPlain);
+            _seeds = new SeedCheck(node.Local, node.Ports, IsConnectedOverAkkaRemote);
 
         // The check of the hand-off loads the package of sharding anyway. Without it, the first region causes these checks.
         if (settings.LosslessHandOff)
@@ -161,7 +161,7 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
         if (FailoverInternals.IsRegion(props) && node.Local.Settings.ClusterFeatures)
             CoordinatorCheck.OnRegionCreated(node.Local, actor, props);
         if (_failover is not null && FailoverInternals.IsHost(props))
-            _failover.Tell(new FastFailover.HostStarted(actor, props), ActorRefs.NoSender);
+            _failover.Tell(new FastFailover.HomeStarted(actor, props), ActorRefs.NoSender);
     }
 
     /// <summary>Waits for a task during a shutdown, as long as the hand-off's budget allows.</summary>
@@ -199,8 +199,8 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
 
     private bool HasEnded(Address member) => node.Statuses.StateOf(member, isUnreachable: true) == RemotePeerState.Ended;
 
-    private bool IsConnectedPlain(Address other) =>
-        node.Passive.IsOpen(other) || node.Peers.Find(other) is { Snapshot.IsPlain: true };
+    private bool IsConnectedOverAkkaRemote(Address other) =>
+        node.Passive.IsOpen(other) || node.Peers.Find(other) is { Snapshot.UsesAkkaRemote: true };
 
     private sealed record KnownMembers(ClusterEvent.CurrentClusterState? State, IReadOnlyList<MemberFacts> Members);
 }

@@ -89,7 +89,7 @@ internal sealed class ConnectionProblems(
     // Akka still sends some messages to nodes that have just left.
     private bool IsAwaited(RemotePeer peer) => peer.IsMissing
         && !statuses.AwaitsTcp(peer)
-        && !departed.HasLeft(peer.Name, within: local.Patience.Gate);
+        && !departed.HasLeft(peer.Name, within: local.Timeouts.Gate);
 
     // Messages wait through a short silence. A cluster also calls seed nodes that don't run, and members on their way out.
     private bool DoesHarm(Address node) => cluster is null

@@ -11,7 +11,7 @@ internal sealed class PeerStatuses(
 
     /// <summary>Whether an address is only dialed in case that somebody answers there. The flows carry its messages.</summary>
     public bool IsBypassed(RemotePeer peer) =>
-        peer is { Process: null, Snapshot: { IsConnected: false, IsPlain: false, WaitedAt: PeerSnapshot.Never } }
+        peer is { Process: null, Snapshot: { IsConnected: false, UsesAkkaRemote: false, WaitedAt: PeerSnapshot.Never } }
         && flows.HasFlowAt(peer.Name);
 
     /// <summary>Whether a node's heartbeats are late, and its process doesn't answer either.</summary>
@@ -43,7 +43,7 @@ internal sealed class PeerStatuses(
             LifeSign.Ended => RemotePeerState.Ended,
             _ => peers.Find(address) switch
             {
-                null or { Snapshot.IsPlain: true } => isUnreachable ? RemotePeerState.Silent : RemotePeerState.Responsive,
+                null or { Snapshot.UsesAkkaRemote: true } => isUnreachable ? RemotePeerState.Silent : RemotePeerState.Responsive,
                 { Snapshot.Answers: true } => RemotePeerState.Responsive,
                 { } peer when departed.LeftAt(peer.Name) is not null => RemotePeerState.Ended,
                 { Snapshot.Link.HasEnded: true } => RemotePeerState.Ended,
@@ -56,7 +56,7 @@ internal sealed class PeerStatuses(
     {
         var path = peer.Snapshot switch
         {
-            { IsPlain: true } => RemotePath.AkkaRemote,
+            { UsesAkkaRemote: true } => RemotePath.AkkaRemote,
             { Answers: false } => RemotePath.None,
             { Link.UsesTcp: true } => RemotePath.Tcp,
             _ => RemotePath.Udp,

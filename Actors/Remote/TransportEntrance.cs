@@ -39,7 +39,7 @@ internal sealed class TransportEntrance(
     public bool HasUnknownPort =>
         local.Config.GetConfig(Section) is var akka && akka.GetInt("port") == 0 && akka.GetInt("public-port") > 0;
 
-    public IEnumerable<PeerAddress> PlainPeers => peers.Where(peer => peer.Snapshot.IsPlain).Select(peer => peer.Name);
+    public IEnumerable<PeerAddress> AkkaRemotePeers => peers.Where(peer => peer.Snapshot.UsesAkkaRemote).Select(peer => peer.Name);
 
     public int BusyPeers => liveness.CountBusy();
 
@@ -97,7 +97,7 @@ internal sealed class TransportEntrance(
         return peer;
     }
 
-    public void OnFarewell(PeerAddress peer) => departed.Farewells.Add(peer);
+    public void OnDialerShutdown(PeerAddress peer) => departed.AnnouncedShutdowns.Add(peer);
 
     public bool OnSupervisorMessage(object message, IActorRef sender)
     {

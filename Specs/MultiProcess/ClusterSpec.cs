@@ -35,7 +35,7 @@ public sealed class ClusterSpec : IDisposable
         // After the partition, the node returns at its port with a new UID.
         foreach (var member in majority)
             member.CutOff([]);
-        Assert.True(await home.Node.Process.EndAsync(ControlledNode.Patience), $"{home.Node.Name} did not end by itself");
+        Assert.True(await home.Node.Process.EndAsync(ControlledNode.TimeLimit), $"{home.Node.Name} did not end by itself");
         await home.StartAgain(majority[0]);
         await ClusterMember.AllUp(_members);
         await Singleton(_members);
@@ -56,7 +56,7 @@ public sealed class ClusterSpec : IDisposable
         string[] before = [.. _members.Select(m => m.Node.Process.Errors)];
         foreach (var member in _members)
         {
-            var hasEnded = await member.Node.Process.EndAsync(ControlledNode.Patience);
+            var hasEnded = await member.Node.Process.EndAsync(ControlledNode.TimeLimit);
             Assert.True(hasEnded, $"{member.Node.Name} did not end by itself: {member.Node.Process.Errors}");
         }
         Assert.Equal(before, _members.Select(m => m.Node.Process.Errors));

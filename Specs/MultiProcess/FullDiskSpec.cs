@@ -50,7 +50,7 @@ public abstract class FullDiskSpec(bool isUnix) : IAsyncLifetime
 
         // There is enough space at the start. Another file takes it while the sender is stopped.
         var streaming = sender.Stream(receiver.Address, _scene.ZeroFile("half", DiskSize - MiB));
-        await begun.Task.WaitAsync(ControlledNode.Patience);
+        await begun.Task.WaitAsync(ControlledNode.TimeLimit);
         sender.Pause();
         disk.Fill("filler", leave: MiB);
         sender.Resume();

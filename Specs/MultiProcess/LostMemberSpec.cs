@@ -35,7 +35,7 @@ public sealed class LostMemberSpec : IDisposable
         await stopped;
         lost.Node.Process.Resume();
         await lost.Node.SeesAsync("Terminated");
-        Assert.True(await lost.Node.Process.EndAsync(ControlledNode.Patience), "the stopped member did not end by itself");
+        Assert.True(await lost.Node.Process.EndAsync(ControlledNode.TimeLimit), "the stopped member did not end by itself");
 
         await lost.StartAgain(_members[0]);
         await ClusterMember.AllUp(_members);

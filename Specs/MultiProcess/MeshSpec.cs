@@ -39,7 +39,7 @@ public sealed class MeshSpec(ITestOutputHelper output) : IAsyncLifetime
     public async Task Fifty_nodes_in_a_full_mesh_deliver_every_message_once_and_in_order()
     {
         var count = Burst * _seconds;
-        var patience = TimeSpan.FromSeconds(_seconds) + ControlledNode.Patience;
+        var timeLimit = TimeSpan.FromSeconds(_seconds) + ControlledNode.TimeLimit;
         var started = Stopwatch.GetTimestamp();
         var processes = await Task.WhenAll(Enumerable.Range(0, Processes).Select(StartProcess));
         ControlledNode[] nodes = [.. processes.SelectMany(process => process)];
@@ -48,7 +48,7 @@ public sealed class MeshSpec(ITestOutputHelper output) : IAsyncLifetime
         started = Stopwatch.GetTimestamp();
         ControlledNode.Sending[] sendings =
             [.. nodes.Select(n => n.Send(Others(nodes, n), count, Size, burst: Burst, interval: TimeSpan.FromSeconds(1)))];
-        await Task.WhenAll(sendings.Select(s => s.End(patience)));
+        await Task.WhenAll(sendings.Select(s => s.End(timeLimit)));
         await Task.WhenAll(nodes.Select(n => n.Flush()));
         var exchange = Stopwatch.GetElapsedTime(started);
         int[] threads = [.. processes.Select(process => process[0].Threads)];

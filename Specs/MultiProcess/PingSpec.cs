@@ -72,10 +72,10 @@ public sealed class PingSpec
 
     private sealed class SmallDatagrams(IDatagramSocket inner) : FaultySocket(inner)
     {
-        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+        public override SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
         {
-            sent = train.Length;
-            return segment > 1_000 ? SocketError.Success : base.SendTrain(train, segment, to, out sent);
+            sent = batch.Length;
+            return segment > 1_000 ? SocketError.Success : base.SendBatch(batch, segment, to, out sent);
         }
     }
 }

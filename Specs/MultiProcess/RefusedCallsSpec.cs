@@ -49,7 +49,7 @@ public sealed class RefusedCallsSpec
             actor-udp.fast-failover = on
             """;
         using var cluster = new ProcessCluster(
-            new(Settings: Settings) { Limit = ControlledNode.Patience }, CancellationToken.None);
+            new(Settings: Settings) { Limit = ControlledNode.TimeLimit }, CancellationToken.None);
         var log = $"{cluster.FolderFor("confined")}/log";
         var other = cluster.Add();
         var confined = cluster.Add(program: Seccomp.Apply(MemberNode.Program(), faults.Select(fault => _faults[fault]), log));

@@ -103,7 +103,7 @@ public sealed class SendFailuresSpec
         await using var send = CommandProcess.Run("send", address, file);
         await using (node)
         {
-            await begun.Task.WaitAsync(CommandProcess.Patience);
+            await begun.Task.WaitAsync(CommandProcess.TimeLimit);
             node.Kill();
         }
         (var again, var _) = await CommandProcess.Node("--out", received, "--listen", address);
@@ -135,7 +135,7 @@ public sealed class SendFailuresSpec
         await using var end = node;
         await using (var first = CommandProcess.Run("send", address, file, "--config", slow))
         {
-            await middle.Task.WaitAsync(CommandProcess.Patience);
+            await middle.Task.WaitAsync(CommandProcess.TimeLimit);
             watcher.EnableRaisingEvents = false;
             Assert.NotEqual(0, (await first.Stop()).ExitCode);
         }

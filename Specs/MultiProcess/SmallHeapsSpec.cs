@@ -17,7 +17,7 @@ public sealed class SmallHeapsSpec(ITestOutputHelper output)
 {
     private const int LargestMessage = 64 << 20;
 
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(60);
 
     // Longer than a node waits for the rest of a message whose memory others need.
     private static readonly TimeSpan _pause = TimeSpan.FromSeconds(8);
@@ -72,7 +72,7 @@ public sealed class SmallHeapsSpec(ITestOutputHelper output)
     }
 
     private static Task<JsonObject> Ask(NodeProcess process, string command, params (string Key, JsonNode Value)[] arguments) =>
-        process.AskAsync(command, _patience, CancellationToken.None, arguments);
+        process.AskAsync(command, _timeLimit, CancellationToken.None, arguments);
 
     private static async Task<string[]> Start(NodeProcess process, int nodes, bool isFast) =>
         (await Ask(process, "start", ("nodes", nodes), ("fast", isFast)))["addresses"].Deserialize<string[]>()!;
@@ -97,7 +97,7 @@ public sealed class SmallHeapsSpec(ITestOutputHelper output)
     private static async Task<Dictionary<int, HeapTally>> Settled(
         NodeProcess process, string[] nodes, NodeProcess recipient, bool mayLoseAnswers = true)
     {
-        using var timeout = new CancellationTokenSource(_patience);
+        using var timeout = new CancellationTokenSource(_timeLimit);
         while (true)
         {
             var tallies = (await Ask(process, "tally"))["tallies"].Deserialize<Dictionary<int, HeapTally>>()!;

@@ -47,15 +47,15 @@ internal abstract class FaultySocket(IDatagramSocket inner) : IDatagramSocket
 
     public virtual void Start(IDatagramHandler handler) => inner.Start(handler);
 
-    public SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to) => SendTrain(datagram, datagram.Length, to, out _);
+    public SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to) => SendBatch(datagram, datagram.Length, to, out _);
 
-    public virtual SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent) =>
-        inner.SendTrain(train, segment, to, out sent);
+    public virtual SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent) =>
+        inner.SendBatch(batch, segment, to, out sent);
 
-    public virtual SocketError SendTrain(Span<byte> train, DatagramParts parts, int segment, SocketAddress to, out int sent)
+    public virtual SocketError SendBatch(Span<byte> batch, DatagramParts parts, int segment, SocketAddress to, out int sent)
     {
-        parts.CopyTo(train);
-        return SendTrain(train, segment, to, out sent);
+        parts.CopyTo(batch);
+        return SendBatch(batch, segment, to, out sent);
     }
 
     public void Dispose() => inner.Dispose();

@@ -110,19 +110,19 @@ internal sealed class Firewall
             base.Dispose();
         }
 
-        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+        public override SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
         {
-            sent = train.Length;
+            sent = batch.Length;
             if (firewall.IsClosed)
             {
-                firewall.OnDropped?.Invoke(train);
+                firewall.OnDropped?.Invoke(batch);
                 sent = firewall.Error == SocketError.Success ? sent : 0;
                 return firewall.Error;
             }
-            if (firewall.Exceeds(train.Length))
+            if (firewall.Exceeds(batch.Length))
                 return SocketError.Success;
             Interlocked.Exchange(ref firewall._beforeDatagram, null)?.Invoke();
-            return base.SendTrain(train, segment, to, out sent);
+            return base.SendBatch(batch, segment, to, out sent);
         }
     }
 
@@ -149,8 +149,8 @@ internal sealed class Firewall
             base.Start(this);
         }
 
-        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent) =>
-            base.SendTrain(train, segment, With(IPAddress.Loopback, to), out sent);
+        public override SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent) =>
+            base.SendBatch(batch, segment, With(IPAddress.Loopback, to), out sent);
 
         public void OnDatagram(ReadOnlySpan<byte> datagram, SocketAddress source, ReceiveBuffer? memory) =>
             _handler.OnDatagram(datagram, With(nat, source), memory);

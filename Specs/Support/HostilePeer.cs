@@ -16,7 +16,7 @@ namespace ActorUdp.Specs;
 /// </summary>
 internal sealed class HostilePeer : IDisposable
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(20);
 
     private readonly Socket _socket;
     private readonly byte[] _buffer = new byte[ushort.MaxValue];
@@ -51,7 +51,7 @@ internal sealed class HostilePeer : IDisposable
         uid = uid == 0 ? NewId() : uid;
 
         // A node needs the thread pool to start a receiver, and other specs can block the pool for seconds.
-        var settings = new ProtocolSettings { HandshakeTimeout = _patience };
+        var settings = new ProtocolSettings { HandshakeTimeout = _timeLimit };
         var identity = new LocalIdentity(uid, cluster, "hostile", advertised);
         Connection = new OutboundConnection(settings, identity, () => id == 0 ? NewId() : id, 1, Now, tls);
         Connection.Open(Now);
@@ -78,7 +78,7 @@ internal sealed class HostilePeer : IDisposable
         var started = Stopwatch.GetTimestamp();
         while (!until())
         {
-            Assert.True(Stopwatch.GetElapsedTime(started) < _patience, "The condition did not come true.");
+            Assert.True(Stopwatch.GetElapsedTime(started) < _timeLimit, "The condition did not come true.");
             Connection.OnTimeout(Now);
             Transmit(SendNow);
             Receive();

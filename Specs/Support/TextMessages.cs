@@ -5,7 +5,7 @@ namespace ActorUdp.Specs;
 /// <summary>Text messages over channels.</summary>
 public static class TextMessages
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(60);
 
     public static string Text(this PeerMessage message) => Encoding.UTF8.GetString(message.Payload);
 
@@ -16,7 +16,7 @@ public static class TextMessages
         udp.Register(name, (in ReceivedPayload message) => message.ReplyTo?.TrySend(message.Payload));
 
     /// <summary>Sends a text and waits for the reply.</summary>
-    public static async Task<string> Ask(this UdpTransport udp, PeerAddress peer, string recipient, string text, TimeSpan? patience = null)
+    public static async Task<string> Ask(this UdpTransport udp, PeerAddress peer, string recipient, string text, TimeSpan? timeLimit = null)
     {
         var name = Guid.NewGuid().ToString();
         var reply = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -24,7 +24,7 @@ public static class TextMessages
         udp.Open(peer, ChannelKind.Ordinary, recipient, name).TrySend(text);
         try
         {
-            return await reply.Task.WaitAsync(patience ?? _patience);
+            return await reply.Task.WaitAsync(timeLimit ?? _timeLimit);
         }
         finally
         {

@@ -5,7 +5,7 @@ namespace ActorUdp.Specs.Transport;
 /// <summary>Takes what an actor receives out of the actor world, in order, so that a spec can await it with a bound.</summary>
 public sealed class Collector<T>
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(20);
 
     private readonly Channel<T> _received = Channel.CreateUnbounded<T>();
 
@@ -33,14 +33,14 @@ public sealed class Collector<T>
 
     public async Task<T> Next()
     {
-        using var late = new CancellationTokenSource(_patience);
+        using var late = new CancellationTokenSource(_timeLimit);
         try
         {
             return await _received.Reader.ReadAsync(late.Token);
         }
         catch (OperationCanceledException)
         {
-            throw new TimeoutException($"No {typeof(T).Name} within {_patience}.");
+            throw new TimeoutException($"No {typeof(T).Name} within {_timeLimit}.");
         }
     }
 

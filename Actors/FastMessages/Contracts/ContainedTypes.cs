@@ -4,11 +4,11 @@ namespace ActorUdp.FastMessages.Contracts;
 
 /// <summary>
 /// All types that a format writes for one type of message: those of objects, collections, items, keys and simple values. Each
-/// has a plain contract. Thread-safe.
+/// has a standard contract. Thread-safe.
 /// </summary>
 internal sealed class ContainedTypes
 {
-    /// <exception cref="UnfitTypeException">The contract of a type isn't plain.</exception>
+    /// <exception cref="UnfitTypeException">The contract of a type isn't standard.</exception>
     public ContainedTypes(IEnumerable<Type> types)
     {
         HashSet<Type> all = [.. types];
@@ -16,7 +16,7 @@ internal sealed class ContainedTypes
         // JSON has it in place of a reference.
         if (all.Contains(typeof(IActorRef)))
             all.Add(typeof(ActorRefBase.Surrogate));
-        Contracts = [.. all.Select(PlainContracts.Of)];
+        Contracts = [.. all.Select(StandardContracts.Of)];
         HasTimes = all.Overlaps([typeof(DateTime), typeof(DateTimeOffset)]);
         HasFloats = all.Overlaps([typeof(float), typeof(double)]);
     }

@@ -12,7 +12,7 @@ using Newtonsoft.Json.Serialization;
 namespace ActorUdp.FastMessages.Contracts;
 
 /// <summary>
-/// A node's default serializer. A binary format only takes its place for types that it would write and read with their plain
+/// A node's default serializer. A binary format only takes its place for types that it would write and read with their standard
 /// contracts. The application can change its settings at any time, so they are read for each message. Thread-safe.
 /// </summary>
 internal sealed partial class DefaultJson(ExtendedActorSystem system)
@@ -147,7 +147,7 @@ internal sealed partial class DefaultJson(ExtendedActorSystem system)
         var resolver = settings.ContractResolver ?? JsonSerializer.CreateDefault(settings).ContractResolver;
         foreach (var plain in types.Contracts)
         {
-            if (PlainContracts.FindDifference(plain, resolver.ResolveContract(plain.UnderlyingType)) is { } difference)
+            if (StandardContracts.FindDifference(plain, resolver.ResolveContract(plain.UnderlyingType)) is { } difference)
                 return difference;
         }
         return null;

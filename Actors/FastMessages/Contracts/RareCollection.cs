@@ -45,7 +45,7 @@ internal sealed class RareCollection
 
     /// <summary>Whether the compiler or .NET has chosen the type, as for a query. No application can depend on it.</summary>
     private static bool IsAnonymous(Type type) =>
-        type.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false) || (!type.IsVisible && PlainCode.IsOfDotNet(type));
+        type.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false) || (!type.IsVisible && TrivialCode.IsOfDotNet(type));
 
     private static bool CanJsonCreate(JsonContract contract)
     {

@@ -57,7 +57,7 @@ internal static class PackedMembers
             throw new UnfitTypeException($"only MemoryPack would call {type}.{callback.Name}");
         if (type.IsAbstract)
             return;
-        MemberInfo[] contract = [.. PlainContracts.MembersOf(type).Select(PlainContracts.MemberOf)];
+        MemberInfo[] contract = [.. StandardContracts.MembersOf(type).Select(StandardContracts.MemberOf)];
         if (IsCopied(type))
             CheckMemory(type, contract);
 
@@ -92,13 +92,13 @@ internal static class PackedMembers
         if (Array.Find(passed, CanSet) is { } changed && !OnlyStores(constructor!))
             throw new UnfitTypeException($"the constructor of {type} may change a member such as {changed.Name}");
         var arriving = written.Where(CanSet).Concat(passed);
-        if (HiddenState.Find(type, [.. arriving, .. PlainContracts.IgnoredOf(type)]) is { } hidden)
+        if (HiddenState.Find(type, [.. arriving, .. StandardContracts.IgnoredOf(type)]) is { } hidden)
             throw new UnfitTypeException($"{type} would lose its field {hidden.Name}, which MemoryPack leaves out");
         if (Array.Find(written, HasOwnFormatter) is { } formatted)
             throw new UnfitTypeException($"{type}.{formatted.Name} has a formatter of its own for MemoryPack");
         if (!written.GroupBy(member => member.DeclaringType).All(HasKnownOrder))
             throw new UnfitTypeException($"the order of the fields and properties of {type} is unknown; use [MemoryPackOrder]");
-        if (PlainContracts.ChangedIn(type) is [var other, ..])
+        if (StandardContracts.ChangedIn(type) is [var other, ..])
             throw new UnfitTypeException($"a constructor or setter of {type} may change {other.Contract.UnderlyingName}");
     }
 

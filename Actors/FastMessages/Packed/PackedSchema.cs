@@ -86,7 +86,7 @@ internal sealed class PackedSchema
         {
             _text.Append($"{Enum.GetUnderlyingType(type).Name}({EnumValues.Of(type)})");
         }
-        else if (PlainCode.IsOfDotNet(type))
+        else if (TrivialCode.IsOfDotNet(type))
         {
             AddOfDotNet(type);
         }

@@ -37,7 +37,7 @@ internal sealed class PackedValues(DefaultJson? json)
         type = Nullable.GetUnderlyingType(type) ?? type;
         if (type == typeof(IActorRef) || PackedMembers.IsCopied(type))
             return null;
-        if (type.IsArray || PlainCode.IsOfDotNet(type))
+        if (type.IsArray || TrivialCode.IsOfDotNet(type))
         {
             // MemoryPack chooses the class for an interface. Four zeros are an empty collection.
             var arriving = type.IsInterface ? MemoryPackSerializer.Deserialize(type, new byte[sizeof(int)])!.GetType() : type;

@@ -23,13 +23,13 @@ internal ref struct DirectInput(ReadOnlySpan<byte> source)
     public readonly int Consumed => _size - _rest.Length;
 
     /// <summary>The type as which a value is written.</summary>
-    public static Type PlainTypeOf(Type type) => type.IsEnum ? Enum.GetUnderlyingType(type) : type;
+    public static Type UnderlyingTypeOf(Type type) => type.IsEnum ? Enum.GetUnderlyingType(type) : type;
 
     /// <summary>The method that reads a value of a type; null if there is none.</summary>
     /// <remarks>.NET's own search would take the method for an <see cref="int"/> for a <see cref="uint"/>.</remarks>
     public static MethodInfo? ReaderOf(Type type) => Array.Find(
         typeof(DirectInput).GetMethods(),
-        method => method.Name == nameof(TryRead) && method.GetParameters()[0].ParameterType.GetElementType() == PlainTypeOf(type));
+        method => method.Name == nameof(TryRead) && method.GetParameters()[0].ParameterType.GetElementType() == UnderlyingTypeOf(type));
 
     /// <summary>Continues where the reader of a message is.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
@@ -111,7 +111,7 @@ internal ref struct DirectInput(ReadOnlySpan<byte> source)
         if (head == 0 || head + length > rest.Length)
             return (null, rest is [MessagePackCode.Nil, ..] ? 1 : 0);
         var bytes = rest.Slice(head, length);
-        return (PlainText.IsAscii(rest[head..], length) ? PlainText.Create(bytes) : Encoding.UTF8.GetString(bytes), head + length);
+        return (UnescapedText.IsAscii(rest[head..], length) ? UnescapedText.Create(bytes) : Encoding.UTF8.GetString(bytes), head + length);
     }
 
     /// <summary>The length is 0 if something else is next.</summary>

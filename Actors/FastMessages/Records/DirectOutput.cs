@@ -25,7 +25,7 @@ internal static class DirectOutput
         writer.Advance(output.Written);
     }
 
-    /// <summary>Writes a text if it is short and plain.</summary>
+    /// <summary>Writes a text if it is short, and is ASCII that JSON would not escape.</summary>
     public static bool TryWrite(ref MessagePackWriter writer, string text)
     {
         var output = new FlatOutput(writer.GetSpan(Room));

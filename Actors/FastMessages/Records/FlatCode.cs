@@ -33,7 +33,7 @@ internal sealed record FlatCode<T>(FlatCode<T>.Writer TryWrite, FlatCode<T>.Read
     }
 
     private static bool IsSimple(RecordMember member) =>
-        DirectInput.ReaderOf(member.Type) is not null && PlainCode.Is((member.Member as PropertyInfo)?.GetMethod, typeof(T));
+        DirectInput.ReaderOf(member.Type) is not null && TrivialCode.Is((member.Member as PropertyInfo)?.GetMethod, typeof(T));
 
     // The header of the map is a part of the first name.
     private static EncodedName NameOf(RecordMember member, int? count)
@@ -50,7 +50,7 @@ internal sealed record FlatCode<T>(FlatCode<T>.Writer TryWrite, FlatCode<T>.Read
         List<Expression> steps = [];
         foreach (var (member, name) in members.Zip(names))
         {
-            var type = DirectInput.PlainTypeOf(member.Type);
+            var type = DirectInput.UnderlyingTypeOf(member.Type);
             var write = typeof(FlatOutput).GetMethod(nameof(FlatOutput.TryWrite), [type])!;
             steps.Add(Expression.Call(output, nameof(FlatOutput.TryWriteName), null, Expression.Constant(name)));
             steps.Add(Expression.Call(output, write, Expression.Convert(Expression.MakeMemberAccess(value, member.Member), type)));
@@ -66,7 +66,7 @@ internal sealed record FlatCode<T>(FlatCode<T>.Writer TryWrite, FlatCode<T>.Read
         var source = Expression.Parameter(typeof(ReadOnlySpan<byte>));
         var length = Expression.Parameter(typeof(int).MakeByRefType());
         var input = Expression.Variable(typeof(DirectInput));
-        ParameterExpression[] read = [.. members.Select(member => Expression.Variable(DirectInput.PlainTypeOf(member.Type)))];
+        ParameterExpression[] read = [.. members.Select(member => Expression.Variable(DirectInput.UnderlyingTypeOf(member.Type)))];
         List<Expression> steps = [];
         for (var i = 0; i < members.Length; i++)
         {
@@ -120,7 +120,7 @@ internal static class RecordCreation
         if (RuntimeHelpers.Equals(current, value))
             return owner;
         object boxed = owner!;
-        KeptMember.Keep(member, boxed, value, PlainContracts.Values);
+        KeptMember.Keep(member, boxed, value, StandardContracts.Values);
         return (TOwner)boxed;
     }
 }

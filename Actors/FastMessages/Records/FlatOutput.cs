@@ -86,12 +86,12 @@ internal ref struct FlatOutput(Span<byte> target)
         return TryWriteShort(value) || (WriteAnyText(value, _rest) is > 0 and var length && Take(length));
     }
 
-    /// <summary>Writes a text if it is short and plain.</summary>
+    /// <summary>Writes a text if it is short, and is ASCII that JSON would not escape.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryWriteShort(string value)
     {
         var fits = value.Length <= MessagePackRange.MaxFixStringLength && value.Length < Room;
-        return fits && PlainText.TryCopyPlain(value, _rest[1..]) && TryWriteCode((byte)(MessagePackCode.MinFixStr + value.Length), value.Length);
+        return fits && UnescapedText.TryCopyUnescaped(value, _rest[1..]) && TryWriteCode((byte)(MessagePackCode.MinFixStr + value.Length), value.Length);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

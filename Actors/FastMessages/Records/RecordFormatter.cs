@@ -166,7 +166,7 @@ internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
     {
         if (DirectInput.ReaderOf(value.Type) is not { } method)
             return otherwise;
-        var read = Expression.Variable(DirectInput.PlainTypeOf(value.Type));
+        var read = Expression.Variable(DirectInput.UnderlyingTypeOf(value.Type));
         Expression take = Expression.Assign(value, Expression.Convert(read, value.Type));
         return Expression.Block([read], Expression.IfThenElse(Expression.Call(input, method, read), take, otherwise));
     }

@@ -255,7 +255,7 @@ internal sealed class RecordSchema
 
     private static bool IsTuple(Type type) => type.IsAssignableTo(typeof(ITuple)) && type.GetGenericArguments().Length < 8 && IsOfFramework(type);
 
-    private static bool IsOfFramework(Type type) => PlainCode.IsOfDotNet(type) || ActorInternals.IsOfAkka(type);
+    private static bool IsOfFramework(Type type) => TrivialCode.IsOfDotNet(type) || ActorInternals.IsOfAkka(type);
 
     private static string NameOf(string name) => name.Length == 0 ? "it" : name;
 

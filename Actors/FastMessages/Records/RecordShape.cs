@@ -16,14 +16,14 @@ namespace ActorUdp.FastMessages.Records;
 internal sealed record RecordShape(ConstructorInfo? Constructor, IReadOnlyList<RecordMember> Members)
 {
     /// <summary>Whether objects certainly get the same values again, because no code of the application sets them.</summary>
-    public bool IsExact => Members.All(member => !member.IsWritten || member.HasPlainSetter);
+    public bool IsExact => Members.All(member => !member.IsWritten || member.HasTrivialSetter);
 
     private const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
     /// <exception cref="UnfitTypeException">The type has settings for JSON, or can't be created from its members.</exception>
     public static RecordShape Of(Type type)
     {
-        var properties = PlainContracts.MembersOf(type);
+        var properties = StandardContracts.MembersOf(type);
 
         // A schema separates names by such characters.
         if (Array.Find(properties, property => property.PropertyName!.Any(char.IsControl)) is { } special)
@@ -38,7 +38,7 @@ internal sealed record RecordShape(ConstructorInfo? Constructor, IReadOnlyList<R
         }
 
         var written = members.Where(member => member.IsWritten).Select(member => member.Member);
-        var hidden = HiddenState.Find(type, [.. written, .. PlainContracts.IgnoredOf(type)]);
+        var hidden = HiddenState.Find(type, [.. written, .. StandardContracts.IgnoredOf(type)]);
         return hidden is null
             ? new RecordShape(constructor, members)
             : throw new UnfitTypeException($"{type} would lose its field {hidden.Name}, for which there is no public member that can be set");
@@ -60,12 +60,12 @@ internal sealed record RecordShape(ConstructorInfo? Constructor, IReadOnlyList<R
 
     private static RecordMember MemberOf(Type type, JsonProperty property, ParameterInfo[] parameters)
     {
-        var member = PlainContracts.MemberOf(property);
+        var member = StandardContracts.MemberOf(property);
         var parameter = Array.Find(parameters, p => Fits(p, StringComparison.Ordinal))
             ?? Array.Find(parameters, p => Fits(p, StringComparison.OrdinalIgnoreCase));
         return new(property.PropertyName!, member, property.PropertyType!, parameter?.Position ?? -1, property.Writable)
         {
-            Changed = Array.Find(PlainContracts.ChangedIn(type), changed => changed.Contract == property),
+            Changed = Array.Find(StandardContracts.ChangedIn(type), changed => changed.Contract == property),
         };
 
         bool Fits(ParameterInfo candidate, StringComparison comparison) =>
@@ -88,7 +88,7 @@ internal sealed record RecordMember(string Name, MemberInfo Member, Type Type, i
     public bool IsWritten => Parameter >= 0 || IsSet;
 
     /// <summary>Whether only the compiler has written the code that sets the member.</summary>
-    public bool HasPlainSetter => Member is FieldInfo { IsInitOnly: false }
+    public bool HasTrivialSetter => Member is FieldInfo { IsInitOnly: false }
         || (IsSet && Member is PropertyInfo { SetMethod: { } setter } && setter.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false));
 
     /// <summary>Returns the member's value.</summary>

@@ -16,10 +16,10 @@ internal enum FailoverStep
 /// <summary>
 /// Says what <c>fast-failover</c> does about a lost member, or why it can't act. Owned by <see cref="FastFailover"/>.
 /// </summary>
-internal sealed class FailoverLog(FailoverContext context, LocalHosts hosts)
+internal sealed class FailoverLog(FailoverContext context, LocalHomes homes)
 {
     // A step that takes less needs no explanation.
-    private const long Patience = 3 * MonotonicNanos.PerSecond;
+    private const long LogDelay = 3 * MonotonicNanos.PerSecond;
 
     private const string Effect = "Unless that changes, Akka's times apply.";
 
@@ -42,7 +42,7 @@ internal sealed class FailoverLog(FailoverContext context, LocalHosts hosts)
             "{Node} is removed. {Milliseconds} ms after the first sign of its end, its shards and singletons no longer wait for "
                 + "down-removal-margin.",
             address, (long)duration.TotalMilliseconds);
-        if (string.Join(", ", hosts.WithLease.Order(StringComparer.Ordinal)) is { Length: > 0 } leased)
+        if (string.Join(", ", homes.WithLease.Order(StringComparer.Ordinal)) is { Length: > 0 } leased)
         {
             context.Local.Log.Warning(
                 "Fast failover can't release a lease. If {Node} held one for {Hosts}, the next host waits until it expires.",
@@ -65,7 +65,7 @@ internal sealed class FailoverLog(FailoverContext context, LocalHosts hosts)
         // proof.
         var isExpected = member.Member.Status == MemberStatus.Exiting && !(member.MayRun && watch.HasFeature == true);
         var isLost = (own is not null || (member.IsUnreachable && !isExpected))
-            && !(now.Value - watch.Suspicion?.Began.Value < Patience);
+            && !(now.Value - watch.Suspicion?.Began.Value < LogDelay);
         if (!isLost)
         {
             member.Explained = member.IsUnreachable ? member.Explained : FailoverStep.None;
@@ -95,14 +95,14 @@ internal sealed class FailoverLog(FailoverContext context, LocalHosts hosts)
     /// <summary>Explains once why a member that has ended isn't removed.</summary>
     public void ExplainRemoval(KnownMember ended, string why, MonotonicNanos now)
     {
-        if (now.Value - ended.End!.At.Value >= Patience && IsDue(ended, FailoverStep.Removal))
+        if (now.Value - ended.End!.At.Value >= LogDelay && IsDue(ended, FailoverStep.Removal))
             context.Local.Log.Warning("Fast failover can't remove {Node}: {Reason}. {Effect}", ended.Id.Address, why, Effect);
     }
 
     /// <summary>Explains once why the singletons of a member that has ended and is removed don't start.</summary>
     public void ExplainSingletons(KnownMember ended, string why, MonotonicNanos now)
     {
-        if (now.Value - ended.RemovedAt!.Value.Value >= Patience && IsDue(ended, FailoverStep.Singletons))
+        if (now.Value - ended.RemovedAt!.Value.Value >= LogDelay && IsDue(ended, FailoverStep.Singletons))
         {
             context.Local.Log.Warning(
                 "Fast failover can't start the singletons and shard coordinators of {Node}, if it had any: {Reason}. {Effect}",

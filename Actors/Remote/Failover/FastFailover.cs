@@ -28,7 +28,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     private readonly Readiness _readiness;
     private readonly NearRemovals _removals;
     private readonly FailoverPort _port;
-    private readonly LocalHosts _hosts;
+    private readonly LocalHomes _homes;
     private readonly FailoverLog _log;
     private readonly Removal _removal;
     private readonly Succession _succession;
@@ -42,11 +42,11 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     {
         (_context, _readiness, _removals) = (context, readiness, removals);
         _port = new FailoverPort(context.Local.Core, context.Local.Log, Me.Uid);
-        _hosts = new LocalHosts(_cluster.DowningProvider.DownRemovalMargin);
-        _log = new FailoverLog(context, _hosts);
-        _removal = new Removal(context.Local, _cluster, _known.Values, _hosts, _log);
-        _succession = new Succession(context, _cluster, _known.Values, _hosts, _log);
-        _voting = new Voting(Me.Uid, _known.Values, _hosts, _succession);
+        _homes = new LocalHomes(_cluster.DowningProvider.DownRemovalMargin);
+        _log = new FailoverLog(context, _homes);
+        _removal = new Removal(context.Local, _cluster, _known.Values, _homes, _log);
+        _succession = new Succession(context, _cluster, _known.Values, _homes, _log);
+        _voting = new Voting(Me.Uid, _known.Values, _homes, _succession);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -126,15 +126,15 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
             case Input input:
                 input.Apply(now);
                 break;
-            case HostStarted started:
-                _hosts.Add(Context.Watch(started.Host), started.Props);
+            case HomeStarted started:
+                _homes.Add(Context.Watch(started.Home), started.Props);
                 break;
             case Terminated terminated:
-                _hosts.Remove(terminated.ActorRef);
+                _homes.Remove(terminated.ActorRef);
                 break;
-            case RegionWatched { IsWatched: true } watched when LatestAt(watched.Region.Path.Address) is { } host:
-                if (host.Regions.Add((watched.Region, watched.Watcher)))
-                    _succession.OnWatched(host, watched.Region, watched.Watcher, now);
+            case RegionWatched { IsWatched: true } watched when LatestAt(watched.Region.Path.Address) is { } home:
+                if (home.Regions.Add((watched.Region, watched.Watcher)))
+                    _succession.OnWatched(home, watched.Region, watched.Watcher, now);
                 break;
             case RegionWatched watched:
                 LatestAt(watched.Region.Path.Address)?.Regions.Remove((watched.Region, watched.Watcher));
@@ -154,7 +154,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         // After the end of the cluster, no shard or singleton can start here.
         if (!_cluster.IsTerminated)
             Poll(isTick: message is Tick, now);
-        else if (_hosts.IsEmpty)
+        else if (_homes.IsEmpty)
             _port.SayStopped();
     }
 
@@ -204,17 +204,17 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
             watch.Observe(now);
             _readiness.Publish(other);
             _removals.Publish(other);
-            if (watch.Suspicion is { } suspicion && (!other.Ballot!.IsCompleted || other.Successors.Count > 0))
+            if (watch.Suspicion is { } suspicion && (!other.Round!.IsCompleted || other.Successors.Count > 0))
             {
                 isUrgent |= _voting.Ask(other, isTick, now);
-                Examine(other, suspicion, other.Ballot, isTick, now);
+                Examine(other, suspicion, other.Round, isTick, now);
                 isUrgent |= now.Value - (other.RemovedAt ?? other.End?.At ?? suspicion.Began).Value < NewFor;
             }
             else if (other.RemovedAt is not { } removedAt)
             {
                 isUrgent |= watch.Connect(now);
             }
-            else if (now.Value - removedAt.Value > _hosts.Margin + Suspicion<UniqueAddress>.Lifetime)
+            else if (now.Value - removedAt.Value > _homes.Margin + Suspicion<UniqueAddress>.Lifetime)
             {
                 // Until now, its connection could still show that it has stopped or ended.
                 watch.Dispose();
@@ -227,12 +227,12 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         }
         if (isTick)
         {
-            _hosts.OnTick(now);
+            _homes.OnTick(now);
             Beat(now);
             _voting.TellChanges(now);
         }
         _voting.Flush();
-        var isBusy = _hosts.IsRetrying || _voting.IsAsked;
+        var isBusy = _homes.IsRetrying || _voting.IsAsked;
         var next = isUrgent || isBusy ? Soon : Later;
         if (_known.Count > 0 && now.Value + next < _tickAt)
         {
@@ -253,7 +253,7 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
             listeners[_beats = (_beats + 1) % listeners.Length].Watch.Send(new FailoverMessage.Beat(Me.Uid));
     }
 
-    private void Examine(KnownMember suspect, Suspicion<UniqueAddress> suspicion, Ballot ballot, bool isTick, MonotonicNanos now)
+    private void Examine(KnownMember suspect, Suspicion<UniqueAddress> suspicion, VoteRound round, bool isTick, MonotonicNanos now)
     {
         if (suspicion.IsContradicted)
             return;
@@ -267,9 +267,9 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         }
         if (suspicion.Result is not { } decision)
             return;
-        if (!ballot.IsAnnounced)
+        if (!round.IsAnnounced)
             _log.OnEnded(suspect, decision);
-        ballot.IsAnnounced = true;
+        round.IsAnnounced = true;
         _removal.Continue(suspect, now);
         if (suspect.RemovedAt is not null)
             _succession.Continue(suspect, now);
@@ -278,8 +278,8 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
     /// <summary>Runs in the actor, with the current time.</summary>
     public sealed record Input(Action<MonotonicNanos> Apply) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
-    /// <summary>See <see cref="LocalHosts"/>.</summary>
-    public sealed record HostStarted(IActorRef Host, Props Props) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+    /// <summary>See <see cref="LocalHomes"/>.</summary>
+    public sealed record HomeStarted(IActorRef Home, Props Props) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     /// <summary>A coordinator or a region on this node begins or ends to watch a shard region.</summary>
     public sealed record RegionWatched(IInternalActorRef Region, IInternalActorRef Watcher, bool IsWatched)

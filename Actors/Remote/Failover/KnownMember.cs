@@ -45,7 +45,7 @@ internal sealed class KnownMember(Member member, MemberWatch watch)
     public FailoverStep Explained { get; set; }
 
     /// <summary>The questions about the current suspicion; null if there is none.</summary>
-    public Ballot? Ballot => watch.Ballot;
+    public VoteRound? Round => watch.Round;
 
     public void OnRemoved(ClusterEvent.MemberRemoved removed, MonotonicNanos now) => (Removal, RemovedAt) = (removed, now);
 
@@ -65,7 +65,7 @@ internal sealed class KnownMember(Member member, MemberWatch watch)
 }
 
 /// <summary>What this node has asked and done because of one suspicion.</summary>
-internal sealed class Ballot
+internal sealed class VoteRound
 {
     private static int _count;
 

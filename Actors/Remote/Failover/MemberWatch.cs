@@ -25,7 +25,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
     private const long NewFor = 2 * MonotonicNanos.PerSecond;
 
     // A member that starts, or that a firewall blocks for a moment, causes no line in the log.
-    private const long Patience = 10 * MonotonicNanos.PerSecond;
+    private const long LogDelay = 10 * MonotonicNanos.PerSecond;
 
     // The actor appears shortly after the node's ports.
     private const int EmptyAnswersNeeded = 4;
@@ -50,7 +50,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
     public Suspicion<UniqueAddress>? Suspicion { get; private set; }
 
     /// <summary>What this node has asked and done because of the suspicion; null if there is none.</summary>
-    public Ballot? Ballot { get; private set; }
+    public VoteRound? Round { get; private set; }
 
     public bool IsOpen { get; private set; }
 
@@ -120,7 +120,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
     /// <summary>Begins a suspicion unless there is one.</summary>
     public Suspicion<UniqueAddress> Suspect(MonotonicNanos now)
     {
-        Ballot ??= new();
+        Round ??= new();
         return Suspicion ??= new(
             self, member, now, Math.Min(MonotonicNanos.ToNanos(Link?.Connection.Stats.Rtt ?? default), MonotonicNanos.PerSecond));
     }
@@ -142,7 +142,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
                 suspicion.OnUdpRefused(link.PortClosedAt);
         }
         if (suspicion.IsOver(now))
-            (Suspicion, Ballot) = (null, null);
+            (Suspicion, Round) = (null, null);
         if (Suspicion?.NeedsConfirmation != true)
             EndProbe();
     }
@@ -186,7 +186,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
     private void Attempt(MonotonicNanos now)
     {
         var known = Known;
-        if (known is { IsPlain: true })
+        if (known is { UsesAkkaRemote: true })
         {
             OnIdentified(hasFeature: false);
         }
@@ -204,7 +204,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
         else
         {
             _failingSince = Math.Min(_failingSince, now.Value);
-            if (now.Value - _failingSince >= Patience)
+            if (now.Value - _failingSince >= LogDelay)
                 Report(_target is var (_, tcp, _) ? $"its fast-failover-port {tcp} can't be reached" : "it offers no TCP port");
             if (known.EndPoint is not { } dialed)
                 return;
@@ -271,7 +271,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
             case IdleState.Closed:
                 // A contradiction is about an earlier time.
                 if (Suspicion is { IsContradicted: true })
-                    (Suspicion, Ballot) = (null, null);
+                    (Suspicion, Round) = (null, null);
                 Suspect(now).OnClosed(now);
                 Confirm();
                 break;

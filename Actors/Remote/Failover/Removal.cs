@@ -4,11 +4,11 @@ using Akka.Cluster;
 namespace ActorUdp.Remote.Failover;
 
 /// <summary>
-/// Downs a member whose process has ended, and hurries its removal. Akka's intervals stay as they are: a member that is removed
+/// Downs a member whose process has ended, and speeds up its removal. Akka's intervals stay as they are: a member that is removed
 /// without a proof needs that time to stop its actors. Owned by <see cref="FastFailover"/>.
 /// </summary>
 internal sealed class Removal(
-    LocalNode local, Cluster cluster, IReadOnlyCollection<KnownMember> known, LocalHosts hosts, FailoverLog log)
+    LocalNode local, Cluster cluster, IReadOnlyCollection<KnownMember> known, LocalHomes homes, FailoverLog log)
 {
     /// <summary>If a member hasn't seen the removal by then, it has a problem of its own.</summary>
     public const long LongestSpread = 3 * MonotonicNanos.PerSecond;
@@ -27,26 +27,26 @@ internal sealed class Removal(
     /// <summary>Does what is due for a member whose process has ended.</summary>
     public void Continue(KnownMember ended, MonotonicNanos now)
     {
-        var ballot = ended.Ballot!;
+        var round = ended.Round!;
         if (ended.RemovedAt is { } removedAt)
         {
             if (!Members.Any(IsSuspected))
-                Gossip(ballot, removedAt, now);
+                Gossip(round, removedAt, now);
         }
         else if (ObstacleOf(ended, now) is { } obstacle)
         {
             log.ExplainRemoval(ended, obstacle, now);
         }
-        else if (!ballot.IsDowned && now.Value - ended.End!.At.Value >= Turn() * TurnInterval)
+        else if (!round.IsDowned && now.Value - ended.End!.At.Value >= Turn() * TurnInterval)
         {
-            ballot.IsDowned = TryDown(ended.Id);
+            round.IsDowned = TryDown(ended.Id);
         }
         else if (ended is { IsUnreachable: true, Member.Status: MemberStatus.Down })
         {
-            // A busy member must see the change, too. Gossip is hurried when it can.
-            ballot.DownAt = Members.Any(other => other.Watch.IsBusy) ? null : ballot.DownAt ?? now;
-            if (ballot.DownAt is { } downAt)
-                Gossip(ballot, downAt, now);
+            // A busy member must see the change, too. Gossip is sped up when that member can receive it.
+            round.DownAt = Members.Any(other => other.Watch.IsBusy) ? null : round.DownAt ?? now;
+            if (round.DownAt is { } downAt)
+                Gossip(round, downAt, now);
 
             // Akka counts the ticks without convergence as time.
             if (now.Value >= _leaderActsAt && cluster.State is var state && cluster.SelfAddress.Equals(state.Leader)
@@ -88,7 +88,7 @@ internal sealed class Removal(
 
                 // It can't finish leaving before the removal.
                 { RemovedAt: null, IsLeaving: true } => null,
-                _ => orphaned is [] ? null : ended.Ballot!.DoubtAbout(other, hosts.Margin, now),
+                _ => orphaned is [] ? null : ended.Round!.DoubtAbout(other, homes.Margin, now),
             };
             if (why is not null)
                 return $"{other.Id.Address} {why}";
@@ -97,16 +97,16 @@ internal sealed class Removal(
     }
 
     /// <summary>Spreads a change at once, and then less and less often, so that a busy daemon isn't flooded.</summary>
-    private void Gossip(Ballot ballot, MonotonicNanos changedAt, MonotonicNanos now)
+    private void Gossip(VoteRound round, MonotonicNanos changedAt, MonotonicNanos now)
     {
-        var last = ballot.GossipedAt is { } at && at.Value >= changedAt.Value ? at.Value : (long?)null;
+        var last = round.GossipedAt is { } at && at.Value >= changedAt.Value ? at.Value : (long?)null;
         var state = cluster.State;
-        if (now.Value - changedAt.Value > LongestSpread || !(ballot.IsDowned || cluster.SelfAddress.Equals(state.Leader))
+        if (now.Value - changedAt.Value > LongestSpread || !(round.IsDowned || cluster.SelfAddress.Equals(state.Leader))
             || now.Value - last < FirstRepetition + ((last - changedAt.Value) / 2))
         {
             return;
         }
-        ballot.GossipedAt = now;
+        round.GossipedAt = now;
 
         // The leader must also learn who has seen the change.
         foreach (var other in Members.Where(other => other.MayRun

@@ -6,11 +6,11 @@ namespace ActorUdp.Remote.Failover;
 
 /// <summary>
 /// Answers in the name of a member whose process has ended, and which is removed. Without these answers, Akka waits for
-/// <c>down-removal-margin</c>. The rule: work starts early only if every earlier host has provably stopped it, or has had its own
+/// <c>down-removal-margin</c>. The rule: work starts early only if every earlier home has provably stopped it, or has had its own
 /// margin. Owned by <see cref="FastFailover"/>.
 /// </summary>
 internal sealed class Succession(
-    FailoverContext context, Cluster cluster, IReadOnlyCollection<KnownMember> known, LocalHosts hosts, FailoverLog log)
+    FailoverContext context, Cluster cluster, IReadOnlyCollection<KnownMember> known, LocalHomes homes, FailoverLog log)
 {
     // How long the answer of a member shows that it can be reached, and isn't shutting down.
     private const long AnswerLifetime = MonotonicNanos.PerSecond;
@@ -27,7 +27,7 @@ internal sealed class Succession(
     // The singleton managers that were answered, and when.
     private readonly Dictionary<ActorPath, MonotonicNanos> _startedEarly = [];
 
-    private long Margin => hosts.Margin;
+    private long Margin => homes.Margin;
 
     /// <summary>For how many nanoseconds this node, or a member that it has seen removed, may still be stopping actors.</summary>
     /// <param name="except">A member that doesn't count, because its proof is being examined.</param>
@@ -40,18 +40,18 @@ internal sealed class Succession(
     /// <summary>Does what is due for a removed member whose process has ended.</summary>
     public void Continue(KnownMember ended, MonotonicNanos now)
     {
-        var ballot = ended.Ballot!;
+        var round = ended.Round!;
         var isSettled = IsSettled(ended, now);
-        if (isSettled && !ballot.AreShardsFree)
+        if (isSettled && !round.AreShardsFree)
         {
-            ballot.AreShardsFree = true;
-            hosts.RetrySoon(now);
+            round.AreShardsFree = true;
+            homes.RetrySoon(now);
         }
         if (!isSettled && now.Value - ended.RemovedAt!.Value.Value < PostponeInterval)
             return;
         if (ObstacleOf(ended, now) is { } obstacle)
         {
-            if (now.Value - (ballot.PostponedAt ?? ended.RemovedAt!.Value).Value < Margin)
+            if (now.Value - (round.PostponedAt ?? ended.RemovedAt!.Value).Value < Margin)
             {
                 log.ExplainSingletons(ended, obstacle, now);
                 Postpone(ended, now);
@@ -60,7 +60,7 @@ internal sealed class Succession(
 
             // The margin is over, so the managers decide by themselves. They may still wait for another member.
             ended.Successors.Clear();
-            ballot.IsCompleted = true;
+            round.IsCompleted = true;
             return;
         }
         foreach (var manager in ended.Successors)
@@ -69,10 +69,10 @@ internal sealed class Succession(
             manager.Tell(FailoverInternals.HandOverDone(), SenderFor(ended, manager));
         }
         ended.Successors.Clear();
-        hosts.RetrySoon(now);
-        if (!ballot.IsCompleted)
+        homes.RetrySoon(now);
+        if (!round.IsCompleted)
             log.OnCompleted(ended, now);
-        ballot.IsCompleted = true;
+        round.IsCompleted = true;
     }
 
     /// <summary>Tells those who watch the shard regions of a removed member that these have stopped.</summary>
@@ -86,7 +86,7 @@ internal sealed class Succession(
                 region.SendSystemMessage(new Unwatch(region, watcher));
                 watcher.SendSystemMessage(new DeathWatchNotification(region, existenceConfirmed: true, addressTerminated: true));
             }
-            else if (ended.Ballot!.AreShardsFree)
+            else if (ended.Round!.AreShardsFree)
             {
                 watcher.Tell(FailoverInternals.RegionStopped(region), region);
             }
@@ -102,9 +102,9 @@ internal sealed class Succession(
     /// A coordinator only waits for the margin of regions that have registered with it. So one that has started early is told
     /// about the regions that it finds in its state, before any of them can be cut off.
     /// </summary>
-    public void OnWatched(KnownMember host, IActorRef region, IActorRef watcher, MonotonicNanos now)
+    public void OnWatched(KnownMember home, IActorRef region, IActorRef watcher, MonotonicNanos now)
     {
-        if (host is { RemovedAt: null, MayRun: true } && FailoverInternals.IsCoordinator(watcher)
+        if (home is { RemovedAt: null, MayRun: true } && FailoverInternals.IsCoordinator(watcher)
             && _startedEarly.TryGetValue(FailoverInternals.ManagerOf(watcher), out var at) && now.Value - at.Value < Margin
             && FailoverInternals.HostsShards(region, watcher))
         {
@@ -112,8 +112,8 @@ internal sealed class Succession(
         }
     }
 
-    /// <summary>The next host of a singleton asks the previous one to stop it. It stops asking when that has begun.</summary>
-    /// <param name="previous">The address of the previous host.</param>
+    /// <summary>The next home of a singleton asks the previous one to stop it. It stops asking when that has begun.</summary>
+    /// <param name="previous">The address of the previous home.</param>
     /// <param name="manager">The manager of the singleton on this node.</param>
     /// <returns>Whether the question must not be sent. A new process at the address might answer too early.</returns>
     public bool TakesHandOver(Address previous, IActorRef manager)
@@ -137,11 +137,11 @@ internal sealed class Succession(
     }
 
     private bool HasSeenRemoval(KnownMember ended, KnownMember other) => other.Watch.HasFeature == true
-        ? ended.Ballot!.Answers.GetValueOrDefault(other).HasSeenRemoval
+        ? ended.Round!.Answers.GetValueOrDefault(other).HasSeenRemoval
         : cluster.State.SeenBy.Contains(other.Id.Address);
 
     /// <summary>
-    /// Another member may have been the host of a singleton before the one that has ended. And a new coordinator moves the shards
+    /// Another member may have been the home of a singleton before the one that has ended. And a new coordinator moves the shards
     /// of removed and leaving members without their margin.
     /// </summary>
     /// <returns>Why singletons must not start now; null: they may.</returns>
@@ -149,10 +149,10 @@ internal sealed class Succession(
     {
         foreach (var other in known)
         {
-            var isAsked = ended.Ballot!.Answers.TryGetValue(other, out var answer);
+            var isAsked = ended.Round!.Answers.TryGetValue(other, out var answer);
             var why = true switch
             {
-                _ when ended.Ballot.DoubtAbout(other, Margin, now) is { } doubt => doubt,
+                _ when ended.Round.DoubtAbout(other, Margin, now) is { } doubt => doubt,
                 _ when !CanHost(other) => null,
                 _ when other.IsUnreachable => "is unreachable, and may still run its actors",
                 _ when other.IsLeaving => $"is {other.Member.Status}, and may still run its actors",
@@ -172,16 +172,16 @@ internal sealed class Succession(
     /// </summary>
     private void Postpone(KnownMember ended, MonotonicNanos now)
     {
-        var (ballot, began) = (ended.Ballot!, ended.Watch.Suspicion!.Began.Value);
-        var since = now.Value - (ballot.PostponedAt ?? ended.RemovedAt!.Value).Value;
-        var isBlocked = ballot.PostponedAt is not null && since < 3 * PostponeInterval && known.Any(other =>
+        var (round, began) = (ended.Round!, ended.Watch.Suspicion!.Began.Value);
+        var since = now.Value - (round.PostponedAt ?? ended.RemovedAt!.Value).Value;
+        var isBlocked = round.PostponedAt is not null && since < 3 * PostponeInterval && known.Any(other =>
             other is { IsUnreachable: true, MayRun: true } && now.Value - (other.RemovedAt ?? now).Value < 2 * PostponeInterval);
         if (since < PostponeInterval || !(isBlocked || now.Value - began < _stableAfter + Removal.LongestSpread))
             return;
-        ballot.PostponedAt = now;
+        round.PostponedAt = now;
         foreach (var manager in ended.Successors)
         {
-            if (ballot.Postponed.Add(manager))
+            if (round.Postponed.Add(manager))
                 manager.Tell(FailoverInternals.HandOverInProgress(), SenderFor(ended, manager));
             manager.Tell(ended.Removal, ActorRefs.NoSender);
         }

@@ -6,7 +6,7 @@ namespace ActorUdp.Remote.Failover;
 /// Exchanges questions and votes with the other members. A member gets all that is due for it in one message. It says by itself
 /// when its vote changes, so this node needn't ask again and again. Owned by <see cref="FastFailover"/>.
 /// </summary>
-internal sealed class Voting(AkkaUid self, IReadOnlyCollection<KnownMember> known, LocalHosts hosts, Succession succession)
+internal sealed class Voting(AkkaUid self, IReadOnlyCollection<KnownMember> known, LocalHomes homes, Succession succession)
 {
     // An answer of this age is renewed with the next tick. That also shows that its sender can still be reached.
     private const long OldAnswer = FastFailover.Later - FastFailover.Soon;
@@ -32,13 +32,13 @@ internal sealed class Voting(AkkaUid self, IReadOnlyCollection<KnownMember> know
     public bool Ask(KnownMember suspect, bool isTick, MonotonicNanos now)
     {
         var suspicion = suspect.Watch.Suspicion!;
-        var ballot = suspect.Ballot!;
-        var hasReason = suspicion.HasProof || ballot.IsReported;
+        var round = suspect.Round!;
+        var hasReason = suspicion.HasProof || round.IsReported;
         if (suspicion.IsContradicted || !hasReason)
             return false;
         if (!isTick)
         {
-            if (ballot.HasAsked)
+            if (round.HasAsked)
                 return false;
 
             // The first proof is reported at once. Those that follow it closely share the message of the next tick.
@@ -46,13 +46,13 @@ internal sealed class Voting(AkkaUid self, IReadOnlyCollection<KnownMember> know
                 return true;
             _firstQuestionsAt = now.Value + FastFailover.Soon;
         }
-        ballot.HasAsked = true;
-        var question = new FailoverMessage.Question(self, Secret: 0, suspect.Id.Uid, ballot.Number, suspicion.HasProof);
+        round.HasAsked = true;
+        var question = new FailoverMessage.Question(self, Secret: 0, suspect.Id.Uid, round.Number, suspicion.HasProof);
         foreach (var voter in Voters)
         {
-            if (ballot.Open.Contains(voter.Id) || !NeedsAnswer(voter, suspect, now))
+            if (round.Open.Contains(voter.Id) || !NeedsAnswer(voter, suspect, now))
                 continue;
-            ballot.Open.Add(voter.Id);
+            round.Open.Add(voter.Id);
             Queue(voter, question with { Secret = voter.Watch.Secret });
         }
         return false;
@@ -65,7 +65,7 @@ internal sealed class Voting(AkkaUid self, IReadOnlyCollection<KnownMember> know
         if (question.HasProof && suspect is { RemovedAt: null } or { MayRun: true })
         {
             suspect.Watch.Suspect(now);
-            suspect.Ballot!.IsReported = true;
+            suspect.Round!.IsReported = true;
         }
         suspect?.Watch.Observe(now);
         var opinion = OpinionOf(suspect, now);
@@ -80,12 +80,12 @@ internal sealed class Voting(AkkaUid self, IReadOnlyCollection<KnownMember> know
     {
         if (answer.Secret != voter.Watch.Secret)
             return;
-        if (Find(answer.Suspect) is not { Ballot: { } ballot } suspect || ballot.Number != answer.Ballot)
+        if (Find(answer.Suspect) is not { Round: { } round } suspect || round.Number != answer.Round)
             return;
-        ballot.Open.Remove(voter.Id);
+        round.Open.Remove(voter.Id);
         suspect.Watch.Suspicion!.OnVote(voter.Id, answer.Vote, now);
-        var milliseconds = Math.Min(answer.DoubtMilliseconds, hosts.Margin / MonotonicNanos.PerMillisecond);
-        ballot.Answers[voter] = new(now, answer.HasSeenRemoval, now.Value + (milliseconds * MonotonicNanos.PerMillisecond));
+        var milliseconds = Math.Min(answer.DoubtMilliseconds, homes.Margin / MonotonicNanos.PerMillisecond);
+        round.Answers[voter] = new(now, answer.HasSeenRemoval, now.Value + (milliseconds * MonotonicNanos.PerMillisecond));
     }
 
     /// <summary>Answers recent questions again if the vote has changed, or a doubt has begun, ended, or lasts longer.</summary>
@@ -138,7 +138,7 @@ internal sealed class Voting(AkkaUid self, IReadOnlyCollection<KnownMember> know
 
     private static bool NeedsAnswer(KnownMember voter, KnownMember suspect, MonotonicNanos now)
     {
-        var hasAnswered = suspect.Ballot!.Answers.TryGetValue(voter, out var answer);
+        var hasAnswered = suspect.Round!.Answers.TryGetValue(voter, out var answer);
         var isOld = !hasAnswered || now.Value - answer.At.Value >= OldAnswer;
         if (suspect.End is null)
         {
@@ -173,7 +173,7 @@ internal sealed class Voting(AkkaUid self, IReadOnlyCollection<KnownMember> know
     private void Answer(KnownMember asker, FailoverMessage.Question question, Opinion opinion) => Queue(
         asker,
         new FailoverMessage.Answer(
-            self, question.Secret, question.Suspect, question.Ballot, opinion.Vote, opinion.HasSeenRemoval,
+            self, question.Secret, question.Suspect, question.Round, opinion.Vote, opinion.HasSeenRemoval,
             opinion.DoubtMilliseconds));
 
     private void Queue(KnownMember member, FailoverMessage message)

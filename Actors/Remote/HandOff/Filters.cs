@@ -15,7 +15,7 @@ internal sealed class Filters(LocalNode local)
 
     public MonotonicNanos Now => local.Clock.Now;
 
-    /// <summary>The filters of running actors, including those that have stepped aside.</summary>
+    /// <summary>The filters of running actors, including those that are bypassed.</summary>
     public IEnumerable<T> All<T>()
     {
         lock (_lock)

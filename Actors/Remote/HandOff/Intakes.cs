@@ -9,7 +9,7 @@ namespace ActorUdp.Remote.HandOff;
 /// <param name="mayPause">Whether the stop message follows this wait. Its owner must then call <see cref="End"/>.</param>
 internal sealed class Intakes(LossReports reports, bool mayPause)
 {
-    private readonly Families<IActorRef> _families = ActorInternals.Watch();
+    private readonly ActorTrees<IActorRef> _trees = ActorInternals.Watch();
     private readonly Dictionary<IActorRef, (Intake<IActorRef> Rule, WaitingRequests Requests, WritePause Pause)> _intakes = [];
 
     /// <param name="head">An entity or singleton.</param>
@@ -26,7 +26,7 @@ internal sealed class Intakes(LossReports reports, bool mayPause)
         foreach (var actor in Unwrap(head))
         {
             if (!_intakes.TryGetValue(actor, out var intake))
-                _intakes[actor] = intake = (new(_families, actor), new(actor), new(actor));
+                _intakes[actor] = intake = (new(_trees, actor), new(actor), new(actor));
             intake.Rule.Look(until, intake.Pause.IsOn, now);
             if (intake.Rule.DropsStash)
                 intake.Requests.Drop(count => Report(actor, parent, count));

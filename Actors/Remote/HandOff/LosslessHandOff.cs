@@ -19,7 +19,7 @@ internal sealed class LosslessHandOff
     private readonly Membership _members;
     private readonly Neighbours _neighbours;
     private readonly LossReports _reports;
-    private readonly Leftovers _leftovers;
+    private readonly UnfinishedWork _unfinished;
     private readonly LeavingNode _node;
     private readonly Leave<IActorRef> _leave;
     private readonly Departure _departure;
@@ -34,11 +34,11 @@ internal sealed class LosslessHandOff
         _members = new(local);
         _neighbours = new(local, _members);
         _reports = new(local, budget);
-        _leftovers = new(_singletons, _members, _reports);
+        _unfinished = new(_singletons, _members, _reports);
         _node = new(local, _filters, _singletons, _members, _neighbours, _reports, _armedRelays);
         _leave = new(_node, _members, budget, ActorInternals.Watch, settings.WaitsForBacklogs);
         _departure = new(local, _leave);
-        local.System.ActorPipelineResolver.Register(_leftovers);
+        local.System.ActorPipelineResolver.Register(_unfinished);
     }
 
     /// <summary>Lets another feature change the queue from which a filter takes its messages. Optional.</summary>
@@ -99,7 +99,7 @@ internal sealed class LosslessHandOff
     private MailboxFilter NewFilter(FilteredActor kind, IActorRef actor, Relay? relay) => kind switch
     {
         FilteredActor.Region => new RegionFilter(_filters, actor, relay!, _leave, _members, _neighbours, _peers, _reports),
-        FilteredActor.Shard => new ShardFilter(_filters, actor, _leave, _members, _neighbours, _leftovers, _reports),
+        FilteredActor.Shard => new ShardFilter(_filters, actor, _leave, _members, _neighbours, _unfinished, _reports),
         FilteredActor.Proxy => new ProxyFilter(_filters, actor, relay!, _leave, _members, _singletons, _peers, _reports),
         FilteredActor.Manager => new ManagerFilter(_filters, actor, _leave, _members, _neighbours, _reports),
         FilteredActor.Replicator => new ReplicatorFilter(_filters, actor, _leave, _members),

@@ -6,7 +6,7 @@ namespace ActorUdp.Remote.HandOff;
 /// <summary>
 /// Decides which messages an actor of Akka gets now, and which later. Its mailbox calls it on the actor's thread, between two
 /// messages. No supervisor sees an exception there, so it would end the process. Instead, a filter that throws gives up its
-/// messages in order, and steps aside.
+/// messages in order, and is bypassed from then on.
 /// </summary>
 internal abstract class MailboxFilter(Filters filters, IActorRef self)
 {
@@ -14,7 +14,7 @@ internal abstract class MailboxFilter(Filters filters, IActorRef self)
 
     private readonly Queue<Envelope> _released = new();
     private readonly List<Envelope> _held = [];
-    private volatile bool _isAside;
+    private volatile bool _isBypassed;
     private volatile bool _hasReleased;
     private volatile bool _isPaused;
     private ITimer? _timer;
@@ -30,7 +30,7 @@ internal abstract class MailboxFilter(Filters filters, IActorRef self)
     public IActorRef Self => self;
 
     /// <summary>Whether it has failed, so that the actor works as with Akka alone. Any thread.</summary>
-    public bool IsAside => _isAside;
+    public bool IsBypassed => _isBypassed;
 
     protected Filters Filters => filters;
 
@@ -70,12 +70,12 @@ internal abstract class MailboxFilter(Filters filters, IActorRef self)
                 if (Examine(envelope))
                     return true;
                 envelope = default;
-                if (!_isAside && IsWaiting)
+                if (!_isBypassed && IsWaiting)
                     PollLater();
             }
-            catch (Exception fault) when (!_isAside)
+            catch (Exception fault) when (!_isBypassed)
             {
-                StepAside(fault, envelope);
+                Bypass(fault, envelope);
             }
         }
         envelope = _released.Dequeue();
@@ -129,7 +129,7 @@ internal abstract class MailboxFilter(Filters filters, IActorRef self)
     }
 
     /// <summary>Replaces <see cref="Passes"/> after a fault. It only removes the feature's own messages, and must not throw.</summary>
-    protected virtual bool PassesAside(in Envelope envelope) => true;
+    protected virtual bool PassesWhenBypassed(in Envelope envelope) => true;
 
     /// <summary>Whether the actor gets a message now.</summary>
     protected abstract bool Passes(in Envelope envelope);
@@ -162,18 +162,18 @@ internal abstract class MailboxFilter(Filters filters, IActorRef self)
     {
         _isCurrentHeld = false;
         if (envelope.Message is not Tick)
-            return _isAside ? PassesAside(envelope) : Passes(envelope);
+            return _isBypassed ? PassesWhenBypassed(envelope) : Passes(envelope);
         _isTicking = false;
-        if (!_isAside)
+        if (!_isBypassed)
             Poll();
         return false;
     }
 
     /// <param name="fault">What the filter has thrown.</param>
     /// <param name="current">What it was looking at; default: nothing.</param>
-    private void StepAside(Exception fault, Envelope current)
+    private void Bypass(Exception fault, Envelope current)
     {
-        _isAside = true;
+        _isBypassed = true;
         _isPaused = false;
         try
         {
@@ -200,7 +200,7 @@ internal abstract class MailboxFilter(Filters filters, IActorRef self)
 
     private bool Pauses()
     {
-        var pauses = !_isAside && MustPause;
+        var pauses = !_isBypassed && MustPause;
         if (pauses != _isPaused)
             _isPaused = pauses;
         if (!pauses)

@@ -10,8 +10,8 @@ namespace ActorUdp.Remote.HandOff;
 internal sealed class Passivation
 {
     private readonly Dictionary<IActorRef, int> _receivedBefore;
-    private readonly Families<IActorRef> _family;
-    private readonly FamilyDrain _drain;
+    private readonly ActorTrees<IActorRef> _tree;
+    private readonly ActorTreeDrain _drain;
     private readonly long _beganAt;
     private bool _waitsForNewWork;
 
@@ -23,7 +23,7 @@ internal sealed class Passivation
         _drain = new(now, HandOffLimits.Passivation);
 
         // The entity has asked to stop, so timers and stashes of idle actors don't count.
-        _family = new(actor => ActorInternals.ChildrenOf(actor).Where(Counts), actor => ActorInternals.LoadOf(actor, skipsIdle: true));
+        _tree = new(actor => ActorInternals.ChildrenOf(actor).Where(Counts), actor => ActorInternals.LoadOf(actor, skipsIdle: true));
     }
 
     public IActorRef Entity { get; }
@@ -31,7 +31,7 @@ internal sealed class Passivation
     public bool IsOver(long now)
     {
         _waitsForNewWork = now - _beganAt < HandOffLimits.Close;
-        return _drain.IsOver(_family.Look([Entity], now), now);
+        return _drain.IsOver(_tree.Look([Entity], now), now);
     }
 
     private static IEnumerable<IActorRef> DescendantsOf(IActorRef actor) =>

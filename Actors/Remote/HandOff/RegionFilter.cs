@@ -33,7 +33,7 @@ internal sealed class RegionFilter(
     public IEnumerable<ShardFilter> ShardFilters => ShardActors.Select(Of).OfType<ShardFilter>();
 
     /// <summary>The shards whose entities haven't got their stop message. Any thread.</summary>
-    public IEnumerable<ShardFilter> Unmoved => ShardFilters.Where(shard => shard is { IsStopping: false, IsAside: false });
+    public IEnumerable<ShardFilter> Unmoved => ShardFilters.Where(shard => shard is { IsStopping: false, IsBypassed: false });
 
     /// <summary>Whether all entities have got their stop message, and no shard will follow. Any thread.</summary>
     public bool HasMovedShards => _hasEnded || (_isLeaveKnown && !Unmoved.Any());
@@ -116,7 +116,7 @@ internal sealed class RegionFilter(
     {
         // A local region already has the messages. One without the feature drops them, and for longer if this one waits.
         // A node that hasn't answered yet must be asked, because the messages to it still wait here.
-        if (peers.Find(home.Path.Address)?.Snapshot is not { IsPlain: false } node
+        if (peers.Find(home.Path.Address)?.Snapshot is not { UsesAkkaRemote: false } node
             || (node.IsConnected && node.Incarnation?.Features.HasFlag(Features.HandOff) == false))
         {
             return false;
@@ -241,7 +241,7 @@ internal sealed class RegionFilter(
     }
 
     // The application's extractor must not get the answers to this filter's questions.
-    protected override bool PassesAside(in Envelope envelope) =>
+    protected override bool PassesWhenBypassed(in Envelope envelope) =>
         envelope.Message is not ShardEnded
         && Fence.NumberOf(envelope.Message) is null
         && HandOffInternals.KindOf(envelope.Message.GetType()) != ShardingMessage.CurrentRegions;

@@ -3,12 +3,12 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote.HandOff;
 
 /// <summary>
-/// Keeps <c>HandOff</c> from a shard until the <see cref="FamilyDrain"/> of each entity is over. The stop message would
+/// Keeps <c>HandOff</c> from a shard until the <see cref="ActorTreeDrain"/> of each entity is over. The stop message would
 /// overtake what an entity has stashed, and the shard would forget its own buffers. An entity that passivates gets its
 /// <c>PoisonPill</c> in the same way.
 /// </summary>
 internal sealed class ShardFilter(
-    Filters filters, IActorRef shard, Leave<IActorRef> leave, Membership members, Neighbours neighbours, Leftovers leftovers,
+    Filters filters, IActorRef shard, Leave<IActorRef> leave, Membership members, Neighbours neighbours, UnfinishedWork unfinished,
     LossReports reports) : MailboxFilter(filters, shard)
 {
     private const string Question = "actor-udp-passivation";
@@ -16,8 +16,8 @@ internal sealed class ShardFilter(
     private readonly List<Passivation> _passivating = [];
 
     // Null: the entity has finished. Timers and replies may keep it busy later, but those aren't requests.
-    private readonly Dictionary<IActorRef, FamilyDrain?> _drains = [];
-    private Families<IActorRef>? _families;
+    private readonly Dictionary<IActorRef, ActorTreeDrain?> _drains = [];
+    private ActorTrees<IActorRef>? _trees;
     private Intakes? _intakes;
     private long? _since;
     private Type? _ordinary;
@@ -35,7 +35,7 @@ internal sealed class ShardFilter(
     /// <summary>Whether its callers have waited for the whole limit, and a stop message is still behind a backlog. Any thread.</summary>
     public bool IsStalled => _isStopping
         && Now.Value - _since >= HandOffLimits.Close
-        && ActorInternals.ChildrenOf(Self).Any(entity => ActorInternals.LoadOf(entity) is { IsPlain: true, Queued: > 1 });
+        && ActorInternals.ChildrenOf(Self).Any(entity => ActorInternals.LoadOf(entity) is { StopsInOrder: true, Queued: > 1 });
 
     protected override bool IsWaiting => Held.Count + _passivating.Count > 0;
 
@@ -87,7 +87,7 @@ internal sealed class ShardFilter(
         _passivating.ForEach(one => one.Entity.Tell(PoisonPill.Instance, Self));
     }
 
-    protected override bool PassesAside(in Envelope envelope)
+    protected override bool PassesWhenBypassed(in Envelope envelope)
     {
         if (envelope.Message is not ActorIdentity { MessageId: Question, Subject: var entity })
             return true;
@@ -110,7 +110,7 @@ internal sealed class ShardFilter(
     {
         if (!passivation.IsOver(now))
             return false;
-        leftovers.Expect(passivation.Entity);
+        unfinished.Expect(passivation.Entity);
         passivation.Entity.Tell(PoisonPill.Instance, Self);
         return true;
     }
@@ -148,13 +148,13 @@ internal sealed class ShardFilter(
     /// <param name="now">The current time.</param>
     private bool Waits(int kept, long now)
     {
-        _families ??= leave.Families ?? ActorInternals.Watch();
+        _trees ??= leave.ActorTrees ?? ActorInternals.Watch();
         var waits = kept > 0;
         foreach (var entity in Cell.GetChildren())
         {
             if (!_drains.TryGetValue(entity, out var drain) || (drain is null && kept > 0))
                 _drains[entity] = drain = new(now) { IsEndless = leave.Unfinished.Contains(entity) };
-            if (drain?.IsOver(_families.Look([entity], now), now) == false)
+            if (drain?.IsOver(_trees.Look([entity], now), now) == false)
             {
                 waits = true;
                 if (!leave.WaitsLong)

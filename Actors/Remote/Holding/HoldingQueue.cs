@@ -46,7 +46,7 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
     // Whether there is work before the next message of the inner queue: a poll, or released messages.
     private volatile bool _hasWork;
     private bool _stops;
-    private bool _isAside;
+    private bool _isBypassed;
     private bool _isPassingOn;
 
     /// <param name="holding">The feature.</param>
@@ -94,7 +94,7 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
 
     public bool TryDequeue(out Envelope envelope)
     {
-        while (!_isAside)
+        while (!_isBypassed)
         {
             envelope = default;
             try
@@ -104,8 +104,8 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
             }
             catch (Exception fault)
             {
-                StepAside(fault);
-                return envelope.Message is not null || TryTakeAside(out envelope);
+                Bypass(fault);
+                return envelope.Message is not null || TryTakeBypassed(out envelope);
             }
             if (!Inner.TryDequeue(out envelope))
                 return false;
@@ -117,10 +117,10 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
             catch (Exception fault)
             {
                 _released.Enqueue((envelope, Shard: null));
-                StepAside(fault);
+                Bypass(fault);
             }
         }
-        return TryTakeAside(out envelope);
+        return TryTakeBypassed(out envelope);
     }
 
     public void CleanUp(IActorRef owner, IMessageQueue deadletters)
@@ -161,7 +161,7 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
 
     void IHoldingActor<Envelope, IActorRef>.Release(List<HeldMessage> messages)
     {
-        if (_isAside)
+        if (_isBypassed)
         {
             messages.ForEach(held => _released.Enqueue((held.Message, Shard: null)));
             return;
@@ -230,16 +230,16 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
     }
 
     /// <summary>No supervisor would see the fault, so it would end the process. The actor gets all held messages instead.</summary>
-    private void StepAside(Exception fault)
+    private void Bypass(Exception fault)
     {
-        _isAside = true;
+        _isBypassed = true;
         _stops = true;
         _hasWork = true;
         _holding.Local.Checks.OnFault("actor-udp.hold-messages", _self.Path, fault);
         ReleaseFirst(_homes.ReleaseAll);
     }
 
-    private bool TryTakeAside(out Envelope envelope)
+    private bool TryTakeBypassed(out Envelope envelope)
     {
         do
         {

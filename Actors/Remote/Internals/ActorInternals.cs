@@ -73,17 +73,17 @@ internal static class ActorInternals
 
     /// <summary>Whether <see cref="DropMessages"/> would find anything, or the actor was interrupted.</summary>
     public static bool MayHaveLeft(ActorCell stopped, ActorBase instance) =>
-        stopped.HasMessages || WritesOf(instance) > 0 || IsInterrupted(stopped, familyEnds: true);
+        stopped.HasMessages || WritesOf(instance) > 0 || IsInterrupted(stopped, treeEnds: true);
 
     /// <summary>Whether the end of its parent has stopped an actor while it awaited in the handler of a request.</summary>
     /// <param name="stopped">The actor.</param>
-    /// <param name="familyEnds">
+    /// <param name="treeEnds">
     /// Whether its entity or singleton is being stopped. Then it is enough that the parent stops children. Akka does that before it
     /// marks the parent as terminating, and so does an actor that waits for its children before it ends.
     /// </param>
-    public static bool IsInterrupted(ActorCell stopped, bool familyEnds) => StatusOf(stopped.Mailbox!) >= Suspended
+    public static bool IsInterrupted(ActorCell stopped, bool treeEnds) => StatusOf(stopped.Mailbox!) >= Suspended
         && stopped.Parent is ActorRefWithCell { Underlying.ChildrenContainer: TerminatingChildrenContainer siblings }
-        && (familyEnds || siblings.IsTerminating)
+        && (treeEnds || siblings.IsTerminating)
         && stopped.TaskScheduler.CurrentMessage is not null
         && !stopped.Self.Equals(stopped.Sender);
 
@@ -103,14 +103,14 @@ internal static class ActorInternals
     }
 
     /// <summary>The messages in an actor's mailbox; none if that is of another kind than Akka's default.</summary>
-    public static IEnumerable<Envelope> MailOf(ActorCell cell) => PlainQueueOf(cell.Mailbox?.MessageQueue) ?? [];
+    public static IEnumerable<Envelope> MailOf(ActorCell cell) => InnerQueueOf(cell.Mailbox?.MessageQueue) ?? [];
 
     /// <summary>The messages in each of an actor's stashes. Use them on its thread.</summary>
     public static IEnumerable<LinkedList<Envelope>> StashedBy(ActorCell cell) =>
         StashesOf(ActorOf(cell)).Distinct().Select(stash => MessagesOf(stash));
 
     /// <summary>Begins to watch entities or singletons that move.</summary>
-    public static Families<IActorRef> Watch() => new(ChildrenOf, actor => LoadOf(actor));
+    public static ActorTrees<IActorRef> Watch() => new(ChildrenOf, actor => LoadOf(actor));
 
     /// <param name="actor">The actor.</param>
     /// <param name="skipsIdle">Whether to ignore the stash and the timers of an actor that has no other work.</param>
@@ -152,7 +152,7 @@ internal static class ActorInternals
             return new(turns, IsWrapper: isWrapper);
         return new(turns, runs, queued, stashed + writes, hasOwnWork, isOwn, isWrapper, isRecovering)
         {
-            IsPlain = !CanBeOvertaken(actor),
+            StopsInOrder = !CanBeOvertaken(actor),
             MayBeTimer = MayBeTimer(cell, instance),
             FirstStashed = stashed > 0 ? FirstStashed(instance) : null,
         };
@@ -246,13 +246,13 @@ internal static class ActorInternals
     private static bool TryPeek(IMessageQueue queue, out Envelope next)
     {
         next = default;
-        return PlainQueueOf(queue)?.TryPeek(out next) == true;
+        return InnerQueueOf(queue)?.TryPeek(out next) == true;
     }
 
-    private static ConcurrentQueue<Envelope>? PlainQueueOf(IMessageQueue? queue) => queue switch
+    private static ConcurrentQueue<Envelope>? InnerQueueOf(IMessageQueue? queue) => queue switch
     {
-        Messaging.IWrappedQueue wrapped => PlainQueueOf(wrapped.Inner),
-        DequeWrapperMessageQueue deque => PlainQueueOf(InnerOf(deque)),
+        Messaging.IWrappedQueue wrapped => InnerQueueOf(wrapped.Inner),
+        DequeWrapperMessageQueue deque => InnerQueueOf(InnerOf(deque)),
         UnboundedMessageQueue plain => QueueOf(plain),
         _ => null,
     };

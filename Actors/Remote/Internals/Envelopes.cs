@@ -16,14 +16,14 @@ internal static class Envelopes
     {
         for (var depth = 0; depth < MaximumDepth && message is IWrappedMessage envelope; depth++)
         {
-            if (!_mayOpen.GetOrAdd(message.GetType(), HasPlainGetter) || envelope.Message is not { } inner)
+            if (!_mayOpen.GetOrAdd(message.GetType(), HasTrivialGetter) || envelope.Message is not { } inner)
                 break;
             message = inner;
         }
         return message;
     }
 
-    private static bool HasPlainGetter(Type envelope) => Array.TrueForAll(
+    private static bool HasTrivialGetter(Type envelope) => Array.TrueForAll(
         envelope.GetInterfaceMap(typeof(IWrappedMessage)).TargetMethods,
         getter => ActorInternals.IsOfAkka(getter.DeclaringType!) || getter.IsDefined(typeof(CompilerGeneratedAttribute), false));
 }

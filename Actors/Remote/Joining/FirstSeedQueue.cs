@@ -17,7 +17,7 @@ internal sealed class FirstSeedQueue(LocalNode local, SeedCheck check, WatchedSe
     private long? _deadline;
     private long _warnedAt = long.MinValue / 2;
     private bool _hasPassedTick;
-    private bool _isAside;
+    private bool _isBypassed;
 
     public bool HasMessages => _queue.HasMessages;
 
@@ -47,13 +47,13 @@ internal sealed class FirstSeedQueue(LocalNode local, SeedCheck check, WatchedSe
         {
             try
             {
-                if (_isAside || Passes(envelope))
+                if (_isBypassed || Passes(envelope))
                     return true;
             }
             catch (Exception fault)
             {
                 // No supervisor would see it, so it would end the process.
-                _isAside = true;
+                _isBypassed = true;
                 local.Checks.OnFault("The check of seed nodes", actor.Path, fault);
                 return true;
             }

@@ -6,7 +6,7 @@ namespace ActorUdp.Remote.Joining;
 /// Knows the seed nodes that this node tries to join, and watches them if it is the first one. For Akka, a node that doesn't
 /// answer is down, so the first seed node would start a second cluster. Thread-safe.
 /// </summary>
-internal sealed class SeedCheck(LocalNode local, IPortChecker ports, Func<Address, bool> isConnectedPlain)
+internal sealed class SeedCheck(LocalNode local, IPortChecker ports, Func<Address, bool> isConnectedOverAkkaRemote)
 {
     private volatile Address[] _others = [];
     private volatile WatchedSeed[] _watched = [];
@@ -48,7 +48,7 @@ internal sealed class SeedCheck(LocalNode local, IPortChecker ports, Func<Addres
         // Akka joins no system with another name.
         WatchedSeed[] watched = [.. _others.Distinct().Where(seed => seed.System == self.System).SelectMany(
             seed => AkkaAddresses.TryToPeer(seed, out var name)
-                ? [new(local, ports, isConnectedPlain, seed, name)]
+                ? [new(local, ports, isConnectedOverAkkaRemote, seed, name)]
                 : Array.Empty<WatchedSeed>())
             .DistinctBy(seed => seed.Name)];
         _watched = watched;

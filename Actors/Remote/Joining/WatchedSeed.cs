@@ -9,10 +9,10 @@ namespace ActorUdp.Remote.Joining;
 /// to the <see cref="SeedRule"/>. Thread-safe.
 /// </summary>
 internal sealed class WatchedSeed(
-    LocalNode local, IPortChecker ports, Func<Address, bool> isConnectedPlain, Address address, PeerAddress name) : IPeerObserver
+    LocalNode local, IPortChecker ports, Func<Address, bool> isConnectedOverAkkaRemote, Address address, PeerAddress name) : IPeerObserver
 {
     private readonly Lock _lock = new();
-    private readonly SeedRule _rule = new(local.HasTcp, local.Tls is not null, local.Patience.Answer + local.Patience.Gate);
+    private readonly SeedRule _rule = new(local.HasTcp, local.Tls is not null, local.Timeouts.Answer + local.Timeouts.Gate);
 
     // The last link and its last dial, and when they began.
     private (OutboundLink? Link, long Began) _link;
@@ -47,7 +47,7 @@ internal sealed class WatchedSeed(
 
         // Open connections raise no events.
         var recently = Origin.Recently(local, Now);
-        if (isConnectedPlain(address))
+        if (isConnectedOverAkkaRemote(address))
             OnLife(0, "is connected over TCP");
         foreach (var dialer in local.Inbound.DialersAt(name))
         {

@@ -150,7 +150,7 @@ internal sealed class LivenessWatch(
                 _nodes.Remove(node.Name);
                 continue;
             }
-            var facts = node.IsPlain ? default : node.Observe(now) with { Own = own };
+            var facts = node.UsesAkkaRemote ? default : node.Observe(now) with { Own = own };
             var before = node.Life.Sign;
             var isAsked = node.Life.Update(facts with { IsSaidBusy = facts.IsLate && IsSaidBusy(node, now) }, now);
             if (node.Life.Sign != before)
@@ -221,7 +221,7 @@ internal sealed class LivenessWatch(
             if (message.Pool.Continues)
                 node?.Life.Want(now);
             var flow = received.Link.Alias is { } alias ? Core.Outbound.Find(alias) : null;
-            if ((flow ?? Core.Outbound.Find(name)) is not { } link || link.Connection.Terms.Uid != uid)
+            if ((flow ?? Core.Outbound.Find(name)) is not { } link || link.Connection.Parameters.Uid != uid)
                 return;
             Send(link, Describe(isAnswer: true, message.Secret, message.AskedAt, now) with
             {
@@ -238,7 +238,7 @@ internal sealed class LivenessWatch(
     // Unreliable, so that neither flow control nor a lost datagram delays the next one.
     private static void Send(OutboundLink? link, LivenessMessage message)
     {
-        if (link is { Connection.Terms.Epoch: not 0 })
+        if (link is { Connection.Parameters.Epoch: not 0 })
             link.Send(new() { Lane = ChannelKinds.UnreliableLane, Head = _envelope, Body = message.ToBytes() });
     }
 

@@ -42,9 +42,9 @@ internal sealed class ObservedNode(
     public bool IsReplaced => Uid.IsKnown && Connected is { IsKnown: true } connected && connected != Uid;
 
     /// <summary>Whether only Akka's own remoting reaches it, which can't say why heartbeats are late.</summary>
-    public bool IsPlain => peers.Find(Address) is { Snapshot.IsPlain: true };
+    public bool UsesAkkaRemote => peers.Find(Address) is { Snapshot.UsesAkkaRemote: true };
 
-    private AkkaUid Connected => AkkaUid.In(Link?.Connection.Terms.Uid ?? 0);
+    private AkkaUid Connected => AkkaUid.In(Link?.Connection.Parameters.Uid ?? 0);
 
     public void OnHeartbeat(PatientDetector detector)
     {

@@ -90,7 +90,7 @@ internal sealed class AkkaEntrance : RemoteTransport
     {
         // Akka's own adapters apply a test's commands to a node without ActorUdp.
         var peer = TestLinks is null ? null : Ways.PeerOf(recipient);
-        if (peer is { Snapshot.IsPlain: false } && TestLinks!.Find(peer.Name, recipient) is { } link)
+        if (peer is { Snapshot.UsesAkkaRemote: false } && TestLinks!.Find(peer.Name, recipient) is { } link)
             link.Send(message, sender, recipient);
         else
             Sender.Send(message, sender, recipient);

@@ -26,7 +26,7 @@ internal sealed class LocalNode
         foreach (var (section, transport) in akka.TransportNames.Zip(akka.Transports))
             transport.Config = Config.GetConfig(section);
         Limits = new(Config);
-        Patience = RemoteDefaults.PatienceOf(Config, akka, Limits);
+        Timeouts = RemoteDefaults.TimeoutsOf(Config, akka, Limits);
 
         // Akka's own transport starts next, and may use the same certificate.
         var environment = TransportEnvironment.Of(system);
@@ -121,7 +121,7 @@ internal sealed class LocalNode
 
     public TransportTls? Tls { get; }
 
-    public Patience Patience { get; }
+    public PeerTimeouts Timeouts { get; }
 
     /// <summary>For a line about each message. A slow logger slows the caller, so that no line is left out.</summary>
     public ILoggingAdapter MessageLog => EndpointThread.IsCurrent ? Log : _directLog;

@@ -119,12 +119,12 @@ internal static class RemoteDefaults
     /// <param name="config">The configuration of the actor system, without the defaults of ActorUdp.</param>
     /// <param name="settings">Akka's settings.</param>
     /// <param name="limits">Akka's limits.</param>
-    public static Patience PatienceOf(Config config, RemoteSettings settings, RaisedLimits limits)
+    public static PeerTimeouts TimeoutsOf(Config config, RemoteSettings settings, RaisedLimits limits)
     {
         // An application may have set it for ActorUdp alone.
         var own = OwnSection.In(config);
         var answer = OwnSection.Sets(own, HandshakeTimeout) ? own.GetTimeSpan(HandshakeTimeout) : limits.FirstAnswer;
-        return new Patience(
+        return new PeerTimeouts(
             MonotonicNanos.ToNanos(answer),
             MonotonicNanos.ToNanos(settings.RetryGateClosedFor),
             MonotonicNanos.ToNanos(settings.InitialSysMsgDeliveryTimeout));

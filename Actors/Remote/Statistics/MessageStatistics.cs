@@ -21,7 +21,7 @@ internal sealed class MessageStatistics : IStatistics
         _members = members;
         _clock = local.Clock;
         Requests = new(local.Clock, labels, StatisticsInternals.CallersOf(local.System)!) { Members = members };
-        _traffic = new(local.Clock, labels, isPlain: node => peers.Find(node) is { Snapshot.IsPlain: true });
+        _traffic = new(local.Clock, labels, usesAkkaRemote: node => peers.Find(node) is { Snapshot.UsesAkkaRemote: true });
         _reports = new(local, labels);
         _reports.Subscribe();
         local.Checks.Works(AskInternals.Feature(), "Slow requests may count as unanswered before their timeout.");

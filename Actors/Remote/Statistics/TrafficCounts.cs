@@ -12,8 +12,8 @@ namespace ActorUdp.Remote.Statistics;
 /// </summary>
 /// <param name="clock">The clock.</param>
 /// <param name="labels">The names of the rows.</param>
-/// <param name="isPlain">Whether Akka's own remoting carries the messages to a node.</param>
-internal sealed class TrafficCounts(TransportClock clock, Labels labels, Func<Address, bool> isPlain)
+/// <param name="usesAkkaRemote">Whether Akka's own remoting carries the messages to a node.</param>
+internal sealed class TrafficCounts(TransportClock clock, Labels labels, Func<Address, bool> usesAkkaRemote)
 {
     public const int MaximumRows = 50;
 
@@ -98,7 +98,7 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels, Func<Ad
         return new(name, totals[Messages], totals[Bytes], current[Messages] / seconds, current[Bytes] / seconds)
         {
             // Newtonsoft also writes the first messages of every type, until their code is compiled.
-            IsSlow = totals[Slow] > 2 * JsonFormats.DefaultPatience
+            IsSlow = totals[Slow] > 2 * JsonFormats.DefaultUsesBeforeCompiling
                 && 2 * recent[Slow] > recent[Messages] && 2 * current[Slow] >= current[Messages],
             LacksSizes = current[Unsized] > 0,
         };
@@ -129,7 +129,7 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels, Func<Ad
         AkkaJsonSerializer.LastFallback = null;
         var (type, recipient) = (Labels.Of(content), labels.OfRecipient(Labels.TargetOf(message.Message, message.Recipient)));
         var sharded = labels.OfEntity(message, recipient);
-        var unsized = size == 0 && isPlain(message.Recipient.Path.Address) ? weight : 0;
+        var unsized = size == 0 && usesAkkaRemote(message.Recipient.Path.Address) ? weight : 0;
 
         using var locked = _lock.EnterScope();
         _sent.OnSample(weight, now);

@@ -60,10 +60,10 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
     {
         // .NET would look up the name on a thread of the pool, which a silent name server blocks.
         var network = local.Network.Tcp;
-        using var patience = NewTimeout();
+        using var deadline = NewTimeout();
         var addresses = IPAddress.TryParse(peer.Host, out var literal)
             ? [literal]
-            : await network.Resolve(peer.Host).WaitAsync(patience.Token).ConfigureAwait(false);
+            : await network.Resolve(peer.Host).WaitAsync(deadline.Token).ConfigureAwait(false);
         using var timeout = new CancellationTokenSource(_connectTimeout);
         return await network.ConnectAsync(addresses, peer.Port, timeout.Token).ConfigureAwait(false);
     }
@@ -89,8 +89,8 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
         TransportTls tls, ITcpConnection network, PeerAddress peer, Action<IDisposable>? keep, Address? doubted)
     {
         using var timeout = NewTimeout();
-        var carrier = new TlsCarrier(network.Stream);
-        var handshake = new TcpHandshake(tls, carrier, peer, isDial: true);
+        var innerStream = new TlsInnerStream(network.Stream);
+        var handshake = new TcpHandshake(tls, innerStream, peer, isDial: true);
         var connection = new CheckedConnection(network, handshake);
         await handshake.RunAsync(timeout.Token).ConfigureAwait(false);
         if (handshake is { IsAgreed: true, Failure: null } && keep is not null && doubted is null)
@@ -112,7 +112,7 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
                 await CloseAsync(stream).ConfigureAwait(false);
             return new(Runs: handshake.Failure is null, TlsProblem: handshake.Failure?.Text, IsNode: isNode);
         }
-        if (carrier.SpeaksTls)
+        if (innerStream.SpeaksTls)
             return default;
 
         // A node without TLS closes the connection, but so does a proxy before a stopped node. This frame has no message.
@@ -178,5 +178,5 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
     }
 
     private CancellationTokenSource NewTimeout() => new(TimeSpan.FromTicks(
-        Math.Clamp(local.Patience.Answer / TimeSpan.NanosecondsPerTick, _connectTimeout.Ticks, TimeSpan.TicksPerHour)));
+        Math.Clamp(local.Timeouts.Answer / TimeSpan.NanosecondsPerTick, _connectTimeout.Ticks, TimeSpan.TicksPerHour)));
 }

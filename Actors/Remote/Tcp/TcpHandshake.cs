@@ -11,14 +11,14 @@ namespace ActorUdp.Remote.Tcp;
 /// A TLS handshake at Akka's TCP port, with the rules of UDP. Two nodes with a mode then tell each other whether they accept the
 /// certificate, because TLS doesn't give the reason on all systems. Disposing it leaves the connection open.
 /// </summary>
-internal sealed class TcpHandshake(TransportTls tls, TlsCarrier carrier, PeerAddress peer, bool isDial) : IDisposable
+internal sealed class TcpHandshake(TransportTls tls, TlsInnerStream innerStream, PeerAddress peer, bool isDial) : IDisposable
 {
     private static readonly SslApplicationProtocol _protocol = new("actor-udp-tcp/1");
 
     private bool _isChecked;
 
     /// <summary>Only to be used if there is no <see cref="Failure"/>.</summary>
-    public SslStream Stream { get; } = new(carrier, leaveInnerStreamOpen: true);
+    public SslStream Stream { get; } = new(innerStream, leaveInnerStreamOpen: true);
 
     public PeerCredentials Credentials { get; } = new(tls.Keys?.Issuer);
 
@@ -31,12 +31,12 @@ internal sealed class TcpHandshake(TransportTls tls, TlsCarrier carrier, PeerAdd
     public bool IsEndedByPeer { get; private set; }
 
     /// <summary>Another handshake on the same connection.</summary>
-    public TcpHandshake Next() => new(tls, carrier, peer, isDial);
+    public TcpHandshake Next() => new(tls, innerStream, peer, isDial);
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var turns = new HandshakeScheduler.Handshake(tls.Scheduler, isDial);
-        carrier.BeginHandshake(tls.Simulated ?? turns);
+        innerStream.BeginHandshake(tls.Simulated ?? turns);
         try
         {
             await AuthenticateAsync(cancellationToken).ConfigureAwait(false);
@@ -64,7 +64,7 @@ internal sealed class TcpHandshake(TransportTls tls, TlsCarrier carrier, PeerAdd
             var text = $"The TLS handshake over TCP with {peer.HostAndPort} wasn't completed: {cause}";
             Failure ??= new(SecureExchangeProblem.Incomplete, text, "");
         }
-        carrier.EndHandshake();
+        innerStream.EndHandshake();
 
         // Ends the turn of the scheduler.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);

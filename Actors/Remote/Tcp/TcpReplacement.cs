@@ -4,7 +4,7 @@ namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
 /// Puts the <see cref="TcpTransport"/> in DotNetty's place wherever it can replace that, and the
-/// <see cref="TrainTransport"/> above either. The configuration of the actor system doesn't change, because programs create
+/// <see cref="BatchTransport"/> above either. The configuration of the actor system doesn't change, because programs create
 /// other systems with it.
 /// </summary>
 internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string, AkkaSecondPath> questions, AkkaSocket socket)
@@ -55,11 +55,11 @@ internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string
     {
         var isReplaced = HasMode(transport) || CanReplace(section, transport);
         var type = isReplaced ? typeof(TcpTransport).AssemblyQualifiedName : transport.TransportClass;
-        if (!CarriesTrains(transport))
+        if (!CarriesBatches(transport))
             return isReplaced ? ConfigurationFactory.ParseString($"transport-class = \"{type}\"") : null;
         return ConfigurationFactory.ParseString($"""
-            transport-class = "{typeof(TrainTransport).AssemblyQualifiedName}"
-            {TrainTransport.InnerClass} = "{type}"
+            transport-class = "{typeof(BatchTransport).AssemblyQualifiedName}"
+            {BatchTransport.InnerClass} = "{type}"
             """);
     }
 
@@ -77,6 +77,6 @@ internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string
     }
 
     // An adapter must see all that passes.
-    private static bool CarriesTrains(RemoteSettings.TransportSettings transport) =>
+    private static bool CarriesBatches(RemoteSettings.TransportSettings transport) =>
         PduInternals.IsDotNetty(transport.TransportClass) && transport.Adapters.Count == 0;
 }

@@ -45,11 +45,11 @@ internal sealed class TestLink(
     public void Disconnect(DisassociateInfo? reason)
     {
         if (reason is not null)
-            Volatile.Write(ref _gatedUntil, local.Clock.Now.Value + local.Patience.Gate);
+            Volatile.Write(ref _gatedUntil, local.Clock.Now.Value + local.Timeouts.Gate);
         Outbound.DropWaiting();
         Inbound.DropWaiting();
         if (reason == DisassociateInfo.Quarantined)
-            Array.ForEach(peers.At(name), peer => events.OnQuarantinedBy(peer.Address, AkkaUid.In(peer.Snapshot.Terms.Uid)));
+            Array.ForEach(peers.At(name), peer => events.OnQuarantinedBy(peer.Address, AkkaUid.In(peer.Snapshot.Parameters.Uid)));
         events.Associations.Pretend(name, isAssociated: false);
         Change(() => _isAssociated = false);
     }
@@ -63,7 +63,7 @@ internal sealed class TestLink(
         else if (!Outbound.TryAdd(() => SizeOf(message), message is ISystemMessage, Pass))
             deadLetters.Reject(message, sender, to, _full);
 
-        bool IsQuarantined() => quarantines.IsBlocked(name, AkkaUid.In(ways.PeerOf(to).Snapshot.Terms.Uid));
+        bool IsQuarantined() => quarantines.IsBlocked(name, AkkaUid.In(ways.PeerOf(to).Snapshot.Parameters.Uid));
 
         void Pass()
         {

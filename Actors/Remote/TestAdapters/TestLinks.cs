@@ -59,7 +59,7 @@ internal sealed class TestLinks(
             name, new TestLink(local, peers, quarantines, events, deadLetters, ways, encoder, next, name, IsConnected(name)));
     }
 
-    private bool IsConnected(PeerAddress name) => !peers.At(name).Any(peer => peer.Snapshot.IsPlain)
+    private bool IsConnected(PeerAddress name) => !peers.At(name).Any(peer => peer.Snapshot.UsesAkkaRemote)
         && (peers.At(name).Any(peer => peer.Snapshot.IsConnected) || local.Inbound.DialersAt(name) is [_, ..]);
 
     private bool UsesTcp(PeerAddress name) => IsConnected(name)

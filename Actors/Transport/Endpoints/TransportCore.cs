@@ -45,7 +45,7 @@ internal sealed class TransportCore : IDisposable
 
         // Datagrams.
         Sockets = new RoutedSockets(services, Buffers, Connections, _handshakes, ConnectionFactory);
-        Streams = new StreamAcceptor(services, Sockets);
+        Streams = new TcpAcceptor(services, Sockets);
         WebSockets = new WebSocketDialer(
             services.Environment.Network, services.Environment.Time, Buffers.Pool, settings.IdleTimeout, services.Callbacks);
 
@@ -83,7 +83,7 @@ internal sealed class TransportCore : IDisposable
 
     public RoutedSockets Sockets { get; }
 
-    public StreamAcceptor Streams { get; }
+    public TcpAcceptor Streams { get; }
 
     public WebSocketDialer WebSockets { get; }
 
@@ -145,7 +145,7 @@ internal sealed class TransportCore : IDisposable
         };
     }
 
-    private static string CarrierOf(OutboundLink link) => link.UsesTcp ? "tcp" : link.UsesUnixSocket ? "unix" : "udp";
+    private static string ConnectionOf(OutboundLink link) => link.UsesTcp ? "tcp" : link.UsesUnixSocket ? "unix" : "udp";
 
     private MeteredNode NewMeteredNode() => new()
     {
@@ -155,7 +155,7 @@ internal sealed class TransportCore : IDisposable
         SendTotals = _linkConnections.Totals,
         Events = Services.Events,
         Callbacks = Services.Callbacks,
-        Peers = () => Outbound.Where(link => !link.IsResting).Select(link => (link.Connection.Stats, CarrierOf(link))),
+        Peers = () => Outbound.Where(link => !link.IsResting).Select(link => (link.Connection.Stats, ConnectionOf(link))),
         BusyThreads = () => Threads.All.Select(thread => (thread.Name, thread.BusyTime)),
         InboundConnections = () => Connections.InboundCount,
         WaitingBytes = () => Services.Remoting?.WaitingBytes ?? 0,

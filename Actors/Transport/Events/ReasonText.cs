@@ -74,7 +74,7 @@ internal static class ReasonText
             + $"Check that UDP port {port} is open in both directions, for datagrams of {Datagram.HelloMinimumSize} bytes.";
 
     /// <summary>Messages stay on TCP, although the peers answer probes over UDP.</summary>
-    public static string OfRelapse(string peers) =>
+    public static string OfRepeatedFailure(string peers) =>
         $"UDP to {peers} answers probes, but has repeatedly stopped delivering data. Messages use TCP. "
         + "UDP is tried again after growing waits of up to 4 minutes. Check for a firewall that cuts or filters UDP flows.";
 
@@ -135,7 +135,7 @@ internal static class ReasonText
     public static string OfTcp(NodeNames peers, bool onlyProbesPass)
     {
         if (onlyProbesPass)
-            return OfRelapse($"{peers}");
+            return OfRepeatedFailure($"{peers}");
         var (nodes, are) = peers.IsOne ? ("that node", "is") : ("these nodes", "are");
         return $"Messages to {peers} use TCP, because UDP doesn't work or {nodes} {are} overloaded. "
             + $"Open the UDP ports of {nodes} and of this one, in both directions.";

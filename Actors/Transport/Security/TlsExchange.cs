@@ -194,7 +194,7 @@ internal sealed class TlsExchange : ISecureExchange
 
     /// <summary>The address that a dialer claims to have in its message; null if there is none.</summary>
     private static PeerAddress? AddressIn(byte[] message) =>
-        TlsTerms.TryReadDialer(message, out _, out _, out var hello)
+        TlsMessages.TryReadDialer(message, out _, out _, out var hello)
         && Datagram.Open(hello, out _, out var body) == Verdict.Ok
         && HelloMessage.Read(body, out var dialer) == Verdict.Ok
         && PeerAddress.TryParseReceived(Encoding.UTF8.GetString(dialer.AdvertisedAddress), out var address)

@@ -14,7 +14,7 @@ internal sealed class ArrivalPath(IDatagramSocket socket, SocketAddress source) 
     public SocketAddress Source { get; } = source;
 
     /// <summary>Whether the datagrams travel over TCP, in a connection of the transport, a WebSocket, or a connection of Akka's remoting.</summary>
-    public bool IsTcp => Socket is StreamSocket || Source is ActorAddress;
+    public bool IsTcp => Socket is TcpDatagramSocket || Source is ActorAddress;
 
     /// <summary>The IP address of the source. Null if the path has none that was validated.</summary>
     public IPAddress? Host => Source is NamedAddress || Source.Family == AddressFamily.Unix ? null : EndPointOf(Source).Address;

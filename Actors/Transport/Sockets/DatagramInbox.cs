@@ -5,7 +5,7 @@ namespace ActorUdp.Sockets;
 
 /// <summary>
 /// The receive queue of a connection, between the receiving thread and the connection's actor. Small datagrams are copied. For
-/// those of a long train, the queue keeps a reference to the receive buffer until the actor has processed them. Supports many
+/// those of a long batch, the queue keeps a reference to the receive buffer until the actor has processed them. Supports many
 /// producers and one consumer. The consumer reads one half while producers fill the other, so a batch costs one swap.
 /// </summary>
 /// <param name="bound">The maximum size in bytes. Referenced receive buffers count in full.</param>
@@ -18,8 +18,8 @@ internal sealed class DatagramInbox(int bound)
     // Only used by the consumer.
     private InboxHalf _draining = new();
 
-    /// <summary>Whether the next datagram has arrived in one long train with the last one. Only for the consumer.</summary>
-    public bool IsInTrain => _draining.IsInTrain;
+    /// <summary>Whether the next datagram has arrived in one long batch with the last one. Only for the consumer.</summary>
+    public bool IsInBatch => _draining.IsInBatch;
 
     /// <summary>
     /// Adds a datagram. Returns false if the queue is full. The datagram is then lost and its data retransmitted.
@@ -88,7 +88,7 @@ internal sealed class InboxHalf
     // The number of buffers in _held that were already released.
     private int _released;
 
-    public bool IsInTrain =>
+    public bool IsInBatch =>
         _next > 0 && _next < _entries.Count && _entries[_next].Held != Copied && _entries[_next].Held == _entries[_next - 1].Held;
 
     private int Size => _heldBytes + _copied + (_entries.Count * EntrySize);

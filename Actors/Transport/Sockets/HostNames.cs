@@ -4,12 +4,12 @@ using System.Net.Sockets;
 namespace ActorUdp.Sockets;
 
 /// <summary>The address that the datagrams of a process come from. It only counts for that process.</summary>
-internal sealed record Hint(IPAddress Address, ulong Uid);
+internal sealed record AddressHint(IPAddress Address, ulong Uid);
 
 /// <summary>Where to dial a peer.</summary>
 /// <param name="EndPoint">The address.</param>
 /// <param name="Hint">The hint that it comes from; null if the name or the configuration has it.</param>
-internal sealed record Resolved(IPEndPoint EndPoint, Hint? Hint = null);
+internal sealed record Resolved(IPEndPoint EndPoint, AddressHint? Hint = null);
 
 /// <summary>Resolves host names.</summary>
 internal static class HostNames
@@ -23,7 +23,7 @@ internal static class HostNames
     /// <param name="hint">It is tried first, because name servers return old addresses for a while. May be null.</param>
     /// <exception cref="SocketException">The name does not resolve.</exception>
     public static async Task<Resolved> Resolve(
-        IDatagramNetwork network, AddressFamily family, PeerAddress peer, IPAddress? current, bool avoidsCurrent, Hint? hint = null)
+        IDatagramNetwork network, AddressFamily family, PeerAddress peer, IPAddress? current, bool avoidsCurrent, AddressHint? hint = null)
     {
         if (IPAddress.TryParse(peer.Host, out var literal))
             return new(new(literal, peer.Port));

@@ -6,16 +6,16 @@ namespace ActorUdp.Sockets;
 
 /// <summary>
 /// A UDP socket. Sending is thread-safe. Received datagrams go to an <see cref="IDatagramHandler"/>, which is called by one
-/// thread at a time. A "train" is a sequence of datagrams of the same size in contiguous memory. Only the last one may be
+/// thread at a time. A "batch" is a sequence of datagrams of the same size in contiguous memory. Only the last one may be
 /// shorter.
 /// </summary>
 internal interface IDatagramSocket : IDisposable
 {
-    /// <summary>The largest train in bytes. The system handles it like a single IPv4 datagram until it is segmented.</summary>
-    const int MaximumTrain = 65_507;
+    /// <summary>The largest batch in bytes. The system handles it like a single IPv4 datagram until it is segmented.</summary>
+    const int MaximumBatch = 65_507;
 
-    /// <summary>The largest number of datagrams in a train.</summary>
-    const int MaximumTrainSegments = 64;
+    /// <summary>The largest number of datagrams in a batch.</summary>
+    const int MaximumBatchSegments = 64;
 
     /// <summary>The local address.</summary>
     IPEndPoint LocalEndPoint { get; }
@@ -23,11 +23,11 @@ internal interface IDatagramSocket : IDisposable
     /// <summary>The size of datagrams that are best for this path. 0: found by probing, as in any IP network.</summary>
     int DatagramSize => 0;
 
-    /// <summary>Whether a train stays one packet on a part of its way, where it may be dropped as such.</summary>
+    /// <summary>Whether a batch stays one packet on a part of its way, where it may be dropped as such.</summary>
     bool SendsBatches => false;
 
     /// <summary>Whether its datagrams travel in a TCP connection.</summary>
-    bool IsStream => false;
+    bool IsOverTcp => false;
 
     /// <summary>Whether it calls <see cref="SocketBuffers.Overflowed"/>.</summary>
     bool CountsOverflows => false;
@@ -45,34 +45,34 @@ internal interface IDatagramSocket : IDisposable
     /// </summary>
     SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to);
 
-    /// <summary>Sends a train. Errors are those of <see cref="SendTo"/>.</summary>
-    /// <param name="train">
-    /// The datagrams: at most <see cref="MaximumTrain"/> bytes and <see cref="MaximumTrainSegments"/> datagrams.
+    /// <summary>Sends a batch. Errors are those of <see cref="SendTo"/>.</summary>
+    /// <param name="batch">
+    /// The datagrams: at most <see cref="MaximumBatch"/> bytes and <see cref="MaximumBatchSegments"/> datagrams.
     /// </param>
     /// <param name="segment">The size of each datagram except the last.</param>
     /// <param name="to">The destination. Connected sockets ignore it.</param>
     /// <param name="sent">Bytes of the sent datagrams.</param>
     /// <returns>The first error. It concerns the datagram that starts at <paramref name="sent"/>.</returns>
-    SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+    SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
     {
         sent = 0;
         do
         {
-            var length = Math.Min(segment, train.Length - sent);
-            var error = SendTo(train.Slice(sent, length), to);
+            var length = Math.Min(segment, batch.Length - sent);
+            var error = SendTo(batch.Slice(sent, length), to);
             if (error != SocketError.Success)
                 return error;
             sent += length;
         }
-        while (sent < train.Length);
+        while (sent < batch.Length);
 
         return SocketError.Success;
     }
 
     /// <summary>
-    /// Sends a train with parts that are stored elsewhere. They are copied into the train unless the system can gather them.
+    /// Sends a batch with parts that are stored elsewhere. They are copied into the batch unless the system can gather them.
     /// </summary>
-    /// <param name="train">The datagrams, as for the other overload, with gaps for the parts.</param>
+    /// <param name="batch">The datagrams, as for the other overload, with gaps for the parts.</param>
     /// <param name="parts">
     /// The parts. They must be valid during the call. If they had to be copied, this list is empty afterwards.
     /// </param>
@@ -80,10 +80,10 @@ internal interface IDatagramSocket : IDisposable
     /// <param name="to">The destination. Connected sockets ignore it.</param>
     /// <param name="sent">Bytes of the sent datagrams. If parts remain, either nothing or everything was sent.</param>
     /// <returns>The first error, as for the other overload.</returns>
-    SocketError SendTrain(Span<byte> train, DatagramParts parts, int segment, SocketAddress to, out int sent)
+    SocketError SendBatch(Span<byte> batch, DatagramParts parts, int segment, SocketAddress to, out int sent)
     {
-        parts.CopyTo(train);
-        return SendTrain(train, segment, to, out sent);
+        parts.CopyTo(batch);
+        return SendBatch(batch, segment, to, out sent);
     }
 }
 

@@ -24,5 +24,5 @@ internal interface IPolledSocket
     /// throw.
     /// </summary>
     /// <param name="receiver">The receiver of that thread.</param>
-    void Drain(TrainReceiver receiver);
+    void Drain(BatchReceiver receiver);
 }

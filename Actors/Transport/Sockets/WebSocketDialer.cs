@@ -28,7 +28,7 @@ internal sealed partial class WebSocketDialer(
 
     /// <summary>Connects to a gateway.</summary>
     /// <returns>The connection, or why there is none.</returns>
-    public async Task<(StreamSocket? Path, string Problem)> ConnectAsync(PeerAddress gateway)
+    public async Task<(TcpDatagramSocket? Path, string Problem)> ConnectAsync(PeerAddress gateway)
     {
         if (network.IsSimulated)
             return (null, $"{gateway} can't be reached: a simulated network has no WebSockets.");
@@ -47,7 +47,7 @@ internal sealed partial class WebSocketDialer(
             if (socket.SubProtocol != Subprotocol)
                 throw new WebSocketException("another program accepts WebSockets there");
             var stream = WebSocketStream.Create(socket, WebSocketMessageType.Binary, CloseTimeout);
-            return (new StreamSocket(stream, new GatewayAddress(gateway), pool, time, idleTimeout, idleTimeout), "");
+            return (new TcpDatagramSocket(stream, new GatewayAddress(gateway), pool, time, idleTimeout, idleTimeout), "");
         }
         catch (Exception e)
         {

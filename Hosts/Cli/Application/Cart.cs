@@ -8,7 +8,7 @@ internal sealed class Cart(OrderService service, string id) : UntypedActor, IWit
     public const string Type = "cart";
 
     /// <summary>How long a cart waits for another one. Then it gives the request up.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(3);
 
     // Timers and tasks can end in any order. Each end finishes the oldest request, so the cart itself reorders nothing.
     private readonly Queue<(Request Request, IActorRef Sender)> _open = [];
@@ -66,7 +66,7 @@ internal sealed class Cart(OrderService service, string id) : UntypedActor, IWit
             case Traffic.Waiting:
                 var other = $"{Type}-{request.Number % service.Plan.Shards}";
                 service.RouteTo(other).Tell(new ShardingEnvelope(other, new AskPrice(request)));
-                Timers.StartSingleTimer(nameof(GiveUp), new GiveUp(), Patience);
+                Timers.StartSingleTimer(nameof(GiveUp), new GiveUp(), TimeLimit);
                 break;
         }
     }

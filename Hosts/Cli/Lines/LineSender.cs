@@ -16,7 +16,7 @@ internal sealed class LineSender : IDisposable
     private const long MaximumUnconfirmedBytes = 8 * 1024 * 1024;
 
     // Bytes for the envelope in addition to the line protocol's header.
-    private const int EnvelopeAllowance = 64;
+    private const int RoomForEnvelope = 64;
 
     private static readonly TimeSpan _tickInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan _queryAfter = TimeSpan.FromSeconds(1);
@@ -44,7 +44,7 @@ internal sealed class LineSender : IDisposable
         _ticks = new Timer(_ => OnTick(), null, _tickInterval, _tickInterval);
     }
 
-    private int MaximumLine => checked((int)_host.Transport.Settings.MaximumMessageSize) - LineFrame.HeaderLength - EnvelopeAllowance;
+    private int MaximumLine => checked((int)_host.Transport.Settings.MaximumMessageSize) - LineFrame.HeaderLength - RoomForEnvelope;
 
     private bool IsWaiting => !_begun.Task.IsCompleted || _window.Confirmed < _window.Sent;
 

@@ -22,7 +22,7 @@ internal static class BatchCheck
     {
         if (host.Transport.Core.Outbound.Find(peer)?.Connection is not { Batches: { } batches } connection)
             return Untested;
-        var largest = Math.Min(IDatagramSocket.MaximumTrain, host.Transport.Settings.ControlMaximumMessageSize / 2);
+        var largest = Math.Min(IDatagramSocket.MaximumBatch, host.Transport.Settings.ControlMaximumMessageSize / 2);
         var size = Math.Min(DatagramsInPing * connection.Stats.PathDatagramSize, largest);
         using var pinger = new Pinger(host, peer, size, answered: (_, _) => { });
         var clock = Stopwatch.StartNew();

@@ -6,7 +6,7 @@ namespace ActorUdp.Judge.Runs;
 /// <summary>One cell with one seed, on ActorUdp or on Akka alone.</summary>
 internal sealed record Run(Cell Cell, int Seed, bool IsAkkaAlone)
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromMinutes(2);
 
     // Longer than Akka needs to repeat a request.
     private static readonly TimeSpan _quiet = TimeSpan.FromSeconds(6);
@@ -17,7 +17,7 @@ internal sealed record Run(Cell Cell, int Seed, bool IsAkkaAlone)
     /// <param name="log">Gets each line of the nodes' logs, from level INFO; null: nobody.</param>
     public async Task<(Figures Figures, string Story)> PerformAsync(Action<string>? log = null)
     {
-        await using var network = new SimulatedNetwork(Seed, SimulatedTime.Virtual, _patience)
+        await using var network = new SimulatedNetwork(Seed, SimulatedTime.Virtual, _timeLimit)
         {
             IsAkkaAlone = IsAkkaAlone,
             IsThorough = Cell.Has(Circumstance.Shuffled),

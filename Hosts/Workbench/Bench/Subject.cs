@@ -5,7 +5,7 @@ internal enum Subject
 {
     ActorUdp,
 
-    /// <summary>Plain UDP datagrams without retransmission. This is the upper limit.</summary>
+    /// <summary>Bare UDP datagrams without retransmission. This is the upper limit.</summary>
     Raw,
 
     /// <summary>Kernel TCP with length-prefixed messages.</summary>
@@ -54,6 +54,6 @@ internal static class SubjectNames
         if (kind == BenchKind.Replicas)
             return [Subject.Tcp, Subject.Unix, Subject.Plain, Subject.TcpTls];
         Subject[] rivals = [Subject.Tcp, Subject.Akka, Subject.AkkaUdp, Subject.AkkaTcp, Subject.Unix, Subject.Plain, Subject.TcpTls];
-        return kind == BenchKind.Hol ? rivals : [Subject.Raw, .. rivals]; // plain datagrams have no order, so nothing holds them up
+        return kind == BenchKind.Hol ? rivals : [Subject.Raw, .. rivals]; // bare datagrams have no order, so nothing holds them up
     }
 }

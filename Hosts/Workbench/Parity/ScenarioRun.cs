@@ -19,10 +19,10 @@ internal sealed class ScenarioRun
     private static readonly TimeSpan _listening = TimeSpan.FromSeconds(8);
 
     // Akka waits 5 s before it connects again (retry-gate-closed-for).
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(10);
 
     // If the outcome isn't compared.
-    private static readonly TimeSpan _shortPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan _shortTimeLimit = TimeSpan.FromSeconds(2);
 
     private readonly Scenario _scenario;
     private readonly Remoting _remoting;
@@ -54,7 +54,7 @@ internal sealed class ScenarioRun
                 var step = scenario.Steps[i];
                 if (!step.IsAlongside)
                     await Task.WhenAll(outcomes).ConfigureAwait(false);
-                outcomes.Add(run._hasFailedStart ? Task.FromResult(Outcome.NotReached) : run.MeasureAsync(step, IntendedDifferences.IsUnimportant(scenario, i) ? _shortPatience : _patience));
+                outcomes.Add(run._hasFailedStart ? Task.FromResult(Outcome.NotReached) : run.MeasureAsync(step, IntendedDifferences.IsUnimportant(scenario, i) ? _shortTimeLimit : _timeLimit));
             }
             return await Task.WhenAll(outcomes).ConfigureAwait(false);
         }
@@ -64,7 +64,7 @@ internal sealed class ScenarioRun
         }
     }
 
-    private async Task<Outcome> MeasureAsync(Step step, TimeSpan patience)
+    private async Task<Outcome> MeasureAsync(Step step, TimeSpan timeLimit)
     {
         var started = Stopwatch.GetTimestamp();
         Outcome outcome;
@@ -75,7 +75,7 @@ internal sealed class ScenarioRun
                 await _pool.PrepareAsync(Configuration(_scenario.Nodes[0], port: 0), _limit, _cancelled).ConfigureAwait(false);
                 started = Stopwatch.GetTimestamp();
             }
-            outcome = await DoAsync(step, patience).ConfigureAwait(false);
+            outcome = await DoAsync(step, timeLimit).ConfigureAwait(false);
         }
         catch (NodeProcessException e)
         {
@@ -85,7 +85,7 @@ internal sealed class ScenarioRun
         return outcome with { Seconds = Stopwatch.GetElapsedTime(started).TotalSeconds };
     }
 
-    private async Task<Outcome> DoAsync(Step step, TimeSpan patience)
+    private async Task<Outcome> DoAsync(Step step, TimeSpan timeLimit)
     {
         var node = _nodes[step.Node];
         switch (step.Act)
@@ -112,11 +112,11 @@ internal sealed class ScenarioRun
             case Act.End:
                 return await EndAsync(node).ConfigureAwait(false);
             case Act.Farewell when _nodes[step.Peer] is { IsRunning: true } leaving:
-                var answered = await CommandAsync(node, step, patience).ConfigureAwait(false);
+                var answered = await CommandAsync(node, step, timeLimit).ConfigureAwait(false);
                 await EndAsync(leaving).ConfigureAwait(false);
                 return answered;
             default:
-                return await CommandAsync(node, step, patience).ConfigureAwait(false);
+                return await CommandAsync(node, step, timeLimit).ConfigureAwait(false);
         }
     }
 
@@ -203,14 +203,14 @@ internal sealed class ScenarioRun
             """
         : _scenario.HasTls ? _pool.Certificates.Settings : "";
 
-    private async Task<Outcome> CommandAsync(RunningNode node, Step step, TimeSpan patience)
+    private async Task<Outcome> CommandAsync(RunningNode node, Step step, TimeSpan timeLimit)
     {
         var third = step is { Act: Act.Forward or Act.Open, Detail.Length: > 0 } ? _nodes[step.Detail].Address : "";
         var to = step.Peer.Length > 0 ? _nodes[step.Peer].Address : "";
         if (step.Act == Act.Knock)
             to = $"akka.tcp://nobody@127.0.0.1:{_pool.ClosedPort.Number}";
         return OutcomeOf(await SendAsync(
-            node, "act", ("act", $"{step.Act}"), ("to", to), ("third", third), ("detail", step.Detail), ("seconds", patience.TotalSeconds)).ConfigureAwait(false));
+            node, "act", ("act", $"{step.Act}"), ("to", to), ("third", third), ("detail", step.Detail), ("seconds", timeLimit.TotalSeconds)).ConfigureAwait(false));
     }
 
     private Task<JsonObject> SendAsync(RunningNode node, string command, params ReadOnlySpan<(string Key, JsonNode Value)> arguments) =>

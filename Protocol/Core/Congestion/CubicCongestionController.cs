@@ -83,7 +83,7 @@ internal sealed class CubicCongestionController : ICongestionController
 
     public long Window => (long)Math.Min(PathWindow, Math.Max(_socket.Limit, CongestionWindow.LeastDatagrams * _size));
 
-    public long UsableWindow => (long)Math.Min(Window, _queue?.DipLimit ?? double.PositiveInfinity);
+    public long UsableWindow => (long)Math.Min(Window, _queue?.RttProbeLimit ?? double.PositiveInfinity);
 
     public bool IsTransfer => _timeout.IsTransfer;
 
@@ -109,13 +109,13 @@ internal sealed class CubicCongestionController : ICongestionController
     // and become a transfer.
     private int ForRequests => IsLossy ? Math.Min(_credit, RequestWindow) : 0;
 
-    private double Allowance => Math.Max(_cubic.Size, Least) * _size;
+    private double CubicBytes => Math.Max(_cubic.Size, Least) * _size;
 
     private double Bound => Math.Max(_queue?.Limit ?? double.PositiveInfinity, CongestionWindow.LeastDatagrams * _size);
 
     private long Largest => _path.IsShort ? Math.Min(_maximum, ShortPathWindow) : _maximum;
 
-    private double PathWindow => Math.Min(Math.Min(Allowance, Bound), Largest);
+    private double PathWindow => Math.Min(Math.Min(CubicBytes, Bound), Largest);
 
     public double PacingRate(RttEstimator rtt)
     {

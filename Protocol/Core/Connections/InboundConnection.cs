@@ -439,7 +439,7 @@ internal sealed class InboundConnection
         // Only what is stored is acknowledged. After an exception, the packet counts as lost, and its data is sent again.
         _received.Add(number);
         if (isAckEliciting)
-            _acks.OnPacket(isInOrder, header.AckThreshold, header.AckPatience, _now);
+            _acks.OnPacket(isInOrder, header.AckThreshold, header.RequestedAckDelay, _now);
     }
 
     private void Apply(in Frame frame)

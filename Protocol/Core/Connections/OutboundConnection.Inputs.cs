@@ -18,7 +18,7 @@ internal sealed partial class OutboundConnection
     private const long VerifyAfter = MonotonicNanos.PerSecond;
 
     private long _calledAt;
-    private ResetDoubt _resetDoubt;
+    private ResetCheck _resetCheck;
 
     // The address that the peer has named in its Welcome.
     private byte[] _peerAddress = [];
@@ -36,8 +36,8 @@ internal sealed partial class OutboundConnection
             var suspended = due == Deadline.Never ? 0 : now - Math.Max(due, _calledAt);
             if (suspended >= SuspensionThreshold)
             {
-                _dialer.OnAbsence(suspended);
-                _session?.OnAbsence(suspended, now);
+                _dialer.OnResumed(suspended);
+                _session?.OnResumed(suspended, now);
                 _waitingSince = Deadline.After(_waitingSince, suspended);
             }
         }
@@ -103,7 +103,7 @@ internal sealed partial class OutboundConnection
         {
             return Verdict.UnexpectedType;
         }
-        if (_tls is not null && retry.Uid != session.Terms.Uid)
+        if (_tls is not null && retry.Uid != session.Parameters.Uid)
         {
             // Anyone may have sent it. A Reset for the PING proves it sooner than a TLS handshake, and costs far less.
             session.RequestPing();
@@ -114,8 +114,8 @@ internal sealed partial class OutboundConnection
         // The probe timeout has grown during the silence, or on another path. The peer can be reached now.
         session.RequestPing();
         _dialer.End();
-        _resetDoubt.OnVerified();
-        if (retry.Uid != session.Terms.Uid)
+        _resetCheck.OnVerified();
+        if (retry.Uid != session.Parameters.Uid)
             Fire(OutboundInput.PeerReplaced, now);
         return Verdict.Ok;
     }
@@ -142,7 +142,7 @@ internal sealed partial class OutboundConnection
             return Verdict.UnexpectedType;
         var isCompressed = welcome.Compression != Compression.Off
             && _settings.CompressionOf(isEncrypted: _tls is not null) == welcome.Compression;
-        var terms = new SessionTerms(
+        var parameters = new SessionParameters(
             welcome.ConnectionId,
             welcome.Uid,
             welcome.ResetToken,
@@ -157,7 +157,7 @@ internal sealed partial class OutboundConnection
         _peerMaximumMessage = (int)Math.Min(welcome.MaximumMessageSize, int.MaxValue);
         Answerer = Answerer.Of(welcome.Uid, welcome.Fields);
         _peerAddress = welcome.Fields.Address.ToArray();
-        Establish(terms, Encoding.UTF8.GetString(welcome.NodeName), now);
+        Establish(parameters, Encoding.UTF8.GetString(welcome.NodeName), now);
         return Verdict.Ok;
     }
 
@@ -177,15 +177,15 @@ internal sealed partial class OutboundConnection
         var verdict = ResetMessage.Read(body, out var reset);
         if (verdict != Verdict.Ok)
             return verdict;
-        if (_session is not { } session || header.ConnectionId != session.Terms.ConnectionId)
+        if (_session is not { } session || header.ConnectionId != session.Parameters.ConnectionId)
             return Verdict.UnknownConnection;
-        if (!reset.Token.Matches(session.Terms.Token))
+        if (!reset.Token.Matches(session.Parameters.Token))
         {
             // It is forged, or the peer was replaced by a node with another secret.
             _dialer.Verify(now);
             return Verdict.BadToken;
         }
-        if (Addressee.IsOverFlow && !_resetDoubt.OnReset(isFromPeer))
+        if (Addressee.IsOverFlow && !_resetCheck.OnReset(isFromPeer))
         {
             _dialer.Verify(now);
             return Verdict.UnexpectedType;
@@ -204,8 +204,8 @@ internal sealed partial class OutboundConnection
         if (verdict != Verdict.Ok)
             return verdict;
         session.OnPeerResponded();
-        _resetDoubt = default;
-        Volatile.Write(ref _heardUid, session.Terms.Uid);
+        _resetCheck = default;
+        Volatile.Write(ref _heardUid, session.Parameters.Uid);
         Volatile.Write(ref _heardAt, now);
         if (!_dialer.IsPathUnproven)
             _dialer.End();
@@ -229,7 +229,7 @@ internal sealed partial class OutboundConnection
         {
             // It is still the same one.
             _lanes.Release(LocalConnectionId);
-            _terms = _terms with { Epoch = LocalConnectionId };
+            _parameters = _parameters with { Epoch = LocalConnectionId };
         }
         // Another incarnation has connected, and this one ends: held messages are for the other one.
         if (close is not null && session.AwaitsIncarnation && Fire(OutboundInput.PeerReplaced, now))

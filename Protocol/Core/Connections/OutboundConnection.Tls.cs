@@ -17,7 +17,7 @@ internal sealed partial class OutboundConnection
     private bool _isHandshakeOver;
 
     /// <summary>What the peer has proved; null without an encrypted connection. Any thread.</summary>
-    public Credentials? Credentials => (_session?.Terms.Protection as PacketSeal)?.Credentials;
+    public Credentials? Credentials => (_session?.Parameters.Protection as PacketSeal)?.Credentials;
 
     /// <summary>The last attempt of <see cref="Renew"/> on this connection, or null.</summary>
     public Renewal? Renewal { get; private set; }
@@ -47,7 +47,7 @@ internal sealed partial class OutboundConnection
     public bool IsHandshakeMoving(MonotonicNanos now) => IsHandshakeAnswered(now) && _dialer.IsLastHelloAnswered;
 
     /// <summary>Whether a Retry of another process has arrived, which only a TLS handshake can prove.</summary>
-    public bool MayBeReplaced => _session is { } session && _dialer.CookieUid != session.Terms.Uid;
+    public bool MayBeReplaced => _session is { } session && _dialer.CookieUid != session.Parameters.Uid;
 
     private Verdict OnHandshake(ReadOnlySpan<byte> body, long now)
     {
@@ -80,13 +80,13 @@ internal sealed partial class OutboundConnection
     {
         _handshakeRtt = _dialer.RttSample(now);
         _dialer.OnHandshake();
-        _handshakeRandom = TlsTerms.NewRandom(_newConnectionId);
+        _handshakeRandom = TlsMessages.NewRandom(_newConnectionId);
         _isHandshakeOver = false;
         Span<byte> hello = stackalloc byte[Datagram.HelloMinimumSize];
         var length = _dialer.WriteHelloInTls(hello, LocalConnectionId);
         var retryInterval = MonotonicNanos.ToNanos(_settings.HandshakeRetryInterval);
         var stream = new HandshakeStream(tls.NewExchange, LocalConnectionId, remoteId, retryInterval);
-        stream.Begin().Send(TlsTerms.OfDialer(_handshakeRandom, tls.DialedAddress, hello[..length]));
+        stream.Begin().Send(TlsMessages.OfDialer(_handshakeRandom, tls.DialedAddress, hello[..length]));
         return stream;
     }
 
@@ -135,7 +135,7 @@ internal sealed partial class OutboundConnection
         if (uid == 0 || IsOtherProcess(uid))
             return;
         _dialer.End();
-        if (uid != session.Terms.Uid)
+        if (uid != session.Parameters.Uid)
             Fire(OutboundInput.PeerReplaced, now);
     }
 
@@ -143,8 +143,8 @@ internal sealed partial class OutboundConnection
     private PacketType ReadAnswerInTls(ReadOnlySpan<byte> message, out ReadOnlySpan<byte> body)
     {
         body = default;
-        return message.Length >= TlsTerms.RandomSize
-            && Datagram.Open(message[TlsTerms.RandomSize..], out var header, out body) == Verdict.Ok
+        return message.Length >= TlsMessages.RandomSize
+            && Datagram.Open(message[TlsMessages.RandomSize..], out var header, out body) == Verdict.Ok
             && header.ConnectionId == LocalConnectionId
                 ? header.Type
                 : default;
@@ -158,7 +158,7 @@ internal sealed partial class OutboundConnection
                 body,
                 now,
                 new PacketSeal(
-                    [.. _handshakeRandom, .. message[..TlsTerms.RandomSize]],
+                    [.. _handshakeRandom, .. message[..TlsMessages.RandomSize]],
                     isDialer: true,
                     _settings.DatagramsPerKey,
                     now,

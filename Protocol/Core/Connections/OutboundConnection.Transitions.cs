@@ -132,33 +132,33 @@ internal sealed partial class OutboundConnection
         _events.Enqueue(new ConnectionEvent { Kind = ConnectionEventKind.ConnectionIdChanged });
     }
 
-    private void Establish(in SessionTerms terms, string nodeName, long now)
+    private void Establish(in SessionParameters parameters, string nodeName, long now)
     {
         _dialer.End();
         _dialer.ResetBackOff();
         _refusals.Reset();
-        _resetDoubt = default;
+        _resetCheck = default;
         _waitingSince = Deadline.Never;
         _lastReject = default;
         var previous = RemoteUid;
-        _terms = new(Epoch: 0, terms.Uid, terms.Features);
-        var isRestart = previous != 0 && previous != terms.Uid;
+        _parameters = new(Epoch: 0, parameters.Uid, parameters.Features);
+        var isRestart = previous != 0 && previous != parameters.Uid;
         if (isRestart && _unread.Messages.Count > 0)
             GiveBackUnread();
         ReportLostConnection(isRestart ? UndeliveredReason.PeerRestarted : UndeliveredReason.ConnectionForgotten);
         Report(_lanes.LimitMessageSize(_peerMaximumMessage), UndeliveredReason.TooLarge);
-        _session = new SendSession(_settings, _lanes, terms, LocalConnectionId, now);
+        _session = new SendSession(_settings, _lanes, parameters, LocalConnectionId, now);
         if (_knownDatagramSize != 0)
             _session.OnPathChanged(_knownDatagramSize, now);
-        _terms = new(LocalConnectionId, terms.Uid, terms.Features);
+        _parameters = new(LocalConnectionId, parameters.Uid, parameters.Features);
         if (isRestart)
-            _events.Enqueue(new ConnectionEvent { Kind = ConnectionEventKind.Restarted, OldUid = previous, PeerUid = terms.Uid });
+            _events.Enqueue(new ConnectionEvent { Kind = ConnectionEventKind.Restarted, OldUid = previous, PeerUid = parameters.Uid });
         _events.Enqueue(new ConnectionEvent
         {
             Kind = ConnectionEventKind.Connected,
-            PeerUid = terms.Uid,
+            PeerUid = parameters.Uid,
             Text = nodeName,
-            IsNewIncarnation = previous != terms.Uid,
+            IsNewIncarnation = previous != parameters.Uid,
         });
         ReportReachable();
         if (_closeReason is not null)
@@ -232,7 +232,7 @@ internal sealed partial class OutboundConnection
     private void Forget()
     {
         EndAll();
-        (_terms, _lastReject, _isRefusalReported) = (ConnectionTerms.None, default, false);
+        (_parameters, _lastReject, _isRefusalReported) = (ConnectionParameters.None, default, false);
         _dialer.ResetBackOff();
         _breaker.Resume();
 
@@ -265,7 +265,7 @@ internal sealed partial class OutboundConnection
     private void EndSession()
     {
         // The caller also drops the queues, which ends their epoch, before another session can begin.
-        _terms = _terms with { Epoch = 0 };
+        _parameters = _parameters with { Epoch = 0 };
         if (_session is { } session)
             _counters.Absorb(session.Loss, session.Mtu);
         _session = null;

@@ -29,7 +29,7 @@ internal sealed partial class OutboundConnection
     private long _heardAt = long.MinValue / 2;
     private ulong _heardUid;
     private long _flowStuckSince = Deadline.Never;
-    private volatile ConnectionTerms _terms = ConnectionTerms.None;
+    private volatile ConnectionParameters _parameters = ConnectionParameters.None;
 
     /// <summary>Creates a connection. It dials after <see cref="Open"/>.</summary>
     /// <param name="settings">Valid settings.</param>
@@ -66,16 +66,16 @@ internal sealed partial class OutboundConnection
     public ulong LocalConnectionId { get; private set; }
 
     /// <summary>The connection ID in datagrams to the peer, or 0 without a connection.</summary>
-    public ulong RemoteConnectionId => _session?.Terms.ConnectionId ?? 0;
+    public ulong RemoteConnectionId => _session?.Parameters.ConnectionId ?? 0;
 
     /// <summary>The current connection, or what is known from the last one. Any thread.</summary>
-    public ConnectionTerms Terms => _terms;
+    public ConnectionParameters Parameters => _parameters;
 
-    /// <summary>The <see cref="ConnectionTerms.Epoch"/>. Any thread.</summary>
-    public ulong Epoch => _terms.Epoch;
+    /// <summary>The <see cref="ConnectionParameters.Epoch"/>. Any thread.</summary>
+    public ulong Epoch => _parameters.Epoch;
 
-    /// <summary>The <see cref="ConnectionTerms.Uid"/>. Any thread.</summary>
-    public ulong RemoteUid => _terms.Uid;
+    /// <summary>The <see cref="ConnectionParameters.Uid"/>. Any thread.</summary>
+    public ulong RemoteUid => _parameters.Uid;
 
     /// <summary>If set, only its turns may pass inputs to the connection.</summary>
     public Owner? Owner { get; init; }
@@ -276,7 +276,7 @@ internal sealed partial class OutboundConnection
             return Verdict.UnexpectedType;
         // Handshake packets and Resets belong to no connection.
         var protection = type is PacketType.Data or PacketType.Sealed && _session is { } session
-            ? session.Terms.Protection
+            ? session.Parameters.Protection
             : PacketProtection.Checksum;
         var verdict = protection.Open(datagram.Bytes, now, out var header, out var body);
         // Handshake packets contain no secret. Another listener sends one if the dialer's Hello is replayed to it.
@@ -315,9 +315,9 @@ internal sealed partial class OutboundConnection
         _expectedUntil = now.Value + MonotonicNanos.ToNanos(_settings.HandshakeTimeout);
         if (_session is { } session)
         {
-            if (uid != 0 && uid != session.Terms.Uid)
+            if (uid != 0 && uid != session.Parameters.Uid)
             {
-                _terms = _terms with { Epoch = 0 };
+                _parameters = _parameters with { Epoch = 0 };
                 _lanes.Hold();
                 session.AskIncarnation();
             }
@@ -366,11 +366,11 @@ internal sealed partial class OutboundConnection
         _dialer.VerifyPath(now.Value);
     }
 
-    /// <inheritdoc cref="SendSession.UseCarrier"/>
-    public void UseCarrier(int tcpDatagramSize, bool isTry, MonotonicNanos now) =>
-        _session?.UseCarrier(tcpDatagramSize, isTry, now.Value);
+    /// <inheritdoc cref="SendSession.UseSocket"/>
+    public void UseSocket(int tcpDatagramSize, bool isTry, MonotonicNanos now) =>
+        _session?.UseSocket(tcpDatagramSize, isTry, now.Value);
 
-    /// <inheritdoc cref="StreamWindow.Received"/>
+    /// <inheritdoc cref="TcpWindow.Received"/>
     public void OnReceivedOverTcp(long bytes) => _session?.OnReceivedOverTcp(bytes);
 
     /// <summary>A dial continues on a path that works. Its next Hello doesn't wait for the interval of the last path.</summary>
@@ -379,7 +379,7 @@ internal sealed partial class OutboundConnection
     {
         Owner?.Check();
         if (_session is null)
-            _dialer.Hurry(now.Value);
+            _dialer.SendHelloNow(now.Value);
     }
 
     /// <summary>The silent peer of a connection may run. A PING leaves now, and so does the next Hello.</summary>
@@ -390,7 +390,7 @@ internal sealed partial class OutboundConnection
         if (_session is null)
             return;
         _session.RequestPing();
-        _dialer.Hurry(now.Value);
+        _dialer.SendHelloNow(now.Value);
     }
 
     /// <summary>Without a connection, the next Hello leaves now, also during a back-off.</summary>
@@ -436,7 +436,7 @@ internal sealed partial class OutboundConnection
     public bool IsFlowStuck => Volatile.Read(ref _flowStuckSince) != Deadline.Never;
 
     /// <summary>Somebody waits until the messages are acknowledged. Call it before each transmission while that lasts.</summary>
-    public void Hurry() => _session?.Hurry();
+    public void RequestImmediateAck() => _session?.RequestImmediateAck();
 
     /// <summary>Handles expired timers. Has no effect if none has expired.</summary>
     /// <param name="now">The current time.</param>
@@ -533,8 +533,8 @@ internal sealed partial class OutboundConnection
 
     private int MaximumUnreliableMessage()
     {
-        var room = Math.Min(_settings.DatagramSize, _session?.Terms.BaseDatagramSize ?? int.MaxValue) - PacketHeader.Size
-            - (_session?.Terms.Protection.Overhead ?? Datagram.TrailerSize);
+        var room = Math.Min(_settings.DatagramSize, _session?.Parameters.BaseDatagramSize ?? int.MaxValue) - PacketHeader.Size
+            - (_session?.Parameters.Protection.Overhead ?? Datagram.TrailerSize);
         return room - DatagramWriter.DatagramOverhead(room);
     }
 

@@ -3,7 +3,7 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Protocol;
 
 /// <summary>The parameters of a connection, from the Welcome.</summary>
-internal readonly record struct SessionTerms(
+internal readonly record struct SessionParameters(
     ulong ConnectionId,
     ulong Uid,
     ResetToken Token,
@@ -65,10 +65,10 @@ internal sealed class SendSession
     private readonly Pacer _pacer;
     private readonly BlockedLanes _blocked;
     private readonly PathMtuDiscovery _mtu;
-    private readonly PathLadder _ladder;
+    private readonly LossEscalation _escalation;
     private readonly SlowHost _host = new();
     private readonly ThrottleWatch _throttle = new();
-    private readonly PatienceRule _patience;
+    private readonly AckDelayRule _ackDelay;
     private Heartbeat _heartbeat;
     private int _datagramSize;
 
@@ -90,34 +90,34 @@ internal sealed class SendSession
     private long _closeAt = Deadline.Never;
     private long _releaseAt;
 
-    public SendSession(ProtocolSettings settings, SendLanes lanes, SessionTerms terms, ulong epoch, long now)
+    public SendSession(ProtocolSettings settings, SendLanes lanes, SessionParameters parameters, ulong epoch, long now)
     {
-        Terms = terms;
+        Parameters = parameters;
         _lanes = lanes;
-        _mtu = new PathMtuDiscovery(terms.BaseDatagramSize, terms.LargestDatagram);
+        _mtu = new PathMtuDiscovery(parameters.BaseDatagramSize, parameters.LargestDatagram);
         _datagramSize = lanes.DatagramSize = _mtu.Size;
         _rtt = new RttEstimator(MonotonicNanos.ToNanos(settings.InitialRtt));
-        if (terms.RttSample > 0)
-            _rtt.OnSample(terms.RttSample, 0);
-        _overUdp = ICongestionController.Create(settings, _datagramSize, terms.IsSameMachine);
+        if (parameters.RttSample > 0)
+            _rtt.OnSample(parameters.RttSample, 0);
+        _overUdp = ICongestionController.Create(settings, _datagramSize, parameters.IsSameMachine);
         _maximumWindow = settings.MaximumCongestionWindow;
-        _ladder = new PathLadder(lanes);
+        _escalation = new LossEscalation(lanes);
         Batches = new BatchTrial(seed: epoch);
-        _loss = new LossDetector(_rtt, _overUdp, settings.MaximumPacketsInFlight, terms.MaximumAckDelay, lanes, _mtu)
+        _loss = new LossDetector(_rtt, _overUdp, settings.MaximumPacketsInFlight, parameters.MaximumAckDelay, lanes, _mtu)
         {
-            Ladder = _ladder,
+            Escalation = _escalation,
             Batches = Batches,
         };
-        _patience = new PatienceRule(_rtt, _loss);
+        _ackDelay = new AckDelayRule(_rtt, _loss);
         _pacer = new Pacer(_datagramSize);
         _blocked = new BlockedLanes(lanes, _loss);
         _heartbeat = new Heartbeat(settings.HeartbeatInterval);
         _lastSent = now;
-        lanes.BeginConnection(terms.InitialWindow, epoch);
+        lanes.BeginConnection(parameters.InitialWindow, epoch);
         ChooseDatagramSize(now);
     }
 
-    public SessionTerms Terms { get; }
+    public SessionParameters Parameters { get; }
 
     public RttEstimator Rtt => _rtt;
 
@@ -135,7 +135,7 @@ internal sealed class SendSession
     public bool IsLastSingle { get; private set; }
 
     /// <summary>Since when data doesn't arrive, although other datagrams may; or <see cref="Deadline.Never"/>.</summary>
-    public long UndeliveredSince => Math.Min(UnansweredSince, _ladder.StuckSince);
+    public long UndeliveredSince => Math.Min(UnansweredSince, _escalation.StuckSince);
 
     /// <summary>When the oldest datagram without a response was sent, or <see cref="Deadline.Never"/>.</summary>
     public long UnansweredSince { get; private set; } = Deadline.Never;
@@ -168,7 +168,7 @@ internal sealed class SendSession
     /// <summary>The same for <see cref="UndeliveredSince"/>.</summary>
     public long DeliveryOverdueAt => OverdueAfter(UndeliveredSince);
 
-    // A train over TCP is only read when all of it has arrived. With a small window, that would lengthen the round trip.
+    // A batch over TCP is only read when all of it has arrived. With a small window, that would lengthen the round trip.
     private bool IsSlowOverTcp => _loss.IsOverTcp && _datagramSize < SizesOverTcp().Largest;
 
     private ICongestionController Congestion => _loss.Congestion;
@@ -193,7 +193,7 @@ internal sealed class SendSession
     public Transfer TransferWith(bool hasBatches)
     {
         var isOnEthernet = _rtt.Minimum < LongestCostlyPath && _mtu.Size <= EthernetPayload;
-        var lacksBatches = !hasBatches || Terms.Features.HasFlag(Features.NoBatches);
+        var lacksBatches = !hasBatches || Parameters.Features.HasFlag(Features.NoBatches);
         return new(_loss.Delivered, _lanes.HasSendable, _loss.BytesInFlight > 0, _rtt.Smoothed, isOnEthernet && lacksBatches);
     }
 
@@ -222,12 +222,12 @@ internal sealed class SendSession
             _loss.OnAck(frame.Ack, now);
             if ((long)frame.Ack.Largest >= _askedSince)
                 _askedSince = Deadline.Never;
-            if (Terms.IsSameMachine && !_loss.IsOverTcp)
+            if (Parameters.IsSameMachine && !_loss.IsOverTcp)
                 _host.OnAck(_loss.Delivered, _loss.PacketsLost, _lanes.HasSendable ? _datagramSize : 0, now);
             _throttle.OnAck(_loss, _rtt, _lanes.HasSendable, now);
             ChooseDatagramSize(now);
             ChooseAckThreshold();
-            _patience.OnAcknowledged();
+            _ackDelay.OnAcknowledged();
         }
         else if (frame.Type == FrameType.Budget)
         {
@@ -257,12 +257,12 @@ internal sealed class SendSession
     }
 
     /// <summary>This process was suspended for some time, until now.</summary>
-    public void OnAbsence(long suspended, long now)
+    public void OnResumed(long suspended, long now)
     {
         UnansweredSince = Deadline.After(UnansweredSince, suspended);
         _wasCaughtUp = false;
-        _loss.OnAbsence(now);
-        _ladder.Restart();
+        _loss.OnResumed(now);
+        _escalation.Restart();
     }
 
     public void OnTimeout(long now)
@@ -287,10 +287,10 @@ internal sealed class SendSession
     public void RequestPing() => _isPingRequested = true;
 
     /// <summary>Somebody waits for the next acknowledgement, so the peer must not delay it.</summary>
-    public void Hurry()
+    public void RequestImmediateAck()
     {
-        _patience.OnAwaited();
-        if (_loss.IsPatient)
+        _ackDelay.OnAwaited();
+        if (_loss.MayAckBeDelayed)
             RequestPing();
     }
 
@@ -315,7 +315,7 @@ internal sealed class SendSession
         ChooseDatagramSize(now);
         if (_mtu.IsKnown && now >= DeliveryOverdueAt)
             BeginAnew(now);
-        _ladder.Restart();
+        _escalation.Restart();
         _throttle.OnOutage();
     }
 
@@ -323,19 +323,19 @@ internal sealed class SendSession
     /// <param name="tcpDatagramSize">The size of the largest datagram over TCP; 0: UDP carries them.</param>
     /// <param name="isTry">Whether UDP works, and TCP may be faster.</param>
     /// <param name="now">The current time.</param>
-    public void UseCarrier(int tcpDatagramSize, bool isTry, long now)
+    public void UseSocket(int tcpDatagramSize, bool isTry, long now)
     {
         if (tcpDatagramSize == _tcpDatagramSize)
             return;
         _tcpDatagramSize = tcpDatagramSize;
         long? ofUdp = isTry ? _overUdp.Window : null;
-        var next = tcpDatagramSize == 0 ? _overUdp : new StreamWindow(_maximumWindow, (int)Terms.ConnectionId, ofUdp);
+        var next = tcpDatagramSize == 0 ? _overUdp : new TcpWindow(_maximumWindow, (int)Parameters.ConnectionId, ofUdp);
         _loss.ChangePath(next, now);
         ChooseDatagramSize(now);
         Congestion.OnDatagramSize(_datagramSize);
         ChooseAckThreshold();
         _pacer.Restart();
-        _ladder.Restart();
+        _escalation.Restart();
         _throttle.OnOutage();
 
         // An answer is still owed, although nothing may be left to send.
@@ -343,8 +343,8 @@ internal sealed class SendSession
             RequestPing();
     }
 
-    /// <inheritdoc cref="StreamWindow.Received"/>
-    public void OnReceivedOverTcp(long bytes) => (Congestion as StreamWindow)?.Received = bytes;
+    /// <inheritdoc cref="TcpWindow.Received"/>
+    public void OnReceivedOverTcp(long bytes) => (Congestion as TcpWindow)?.Received = bytes;
 
     /// <summary>This host can't send datagrams of this size.</summary>
     public void OnTooLarge(int size, long now)
@@ -376,7 +376,7 @@ internal sealed class SendSession
             _lanes.ReleaseUnused();
             _loss.Trim(now);
         }
-        Terms.Protection.Renew(now);
+        Parameters.Protection.Renew(now);
         var continuesBurst = now == _burstAt;
         _lanes.FindNewData(continuesBurst);
         var mode = continuesBurst && MayContinueBurst ? Mode.Data : ChooseMode(now);
@@ -389,16 +389,16 @@ internal sealed class SendSession
         ExpectResponse(now);
 
         // One of the probes must pass even if the path has become a black hole for large datagrams.
-        var isSmall = IsSuspended || _loss.ProbesWanted == 1 || _ladder.Step >= PathStep.Smallest;
+        var isSmall = IsSuspended || _loss.ProbesWanted == 1 || _escalation.Step >= PathStep.Smallest;
         target = target[..Math.Min(target.Length, isSmall ? PathMtuDiscovery.HandshakeSize : _datagramSize)];
-        var writer = new DatagramWriter(target, parts, Terms.ConnectionId, (ulong)_loss.NextNumber, Terms.Protection);
+        var writer = new DatagramWriter(target, parts, Parameters.ConnectionId, (ulong)_loss.NextNumber, Parameters.Protection);
         var packet = new SentPacket { SentAt = now, State = SentPacketState.InFlight, IsBare = mode == Mode.Bare };
         packet.Burst = hasBatches && !isSmall ? ChooseBurst(now) : BurstKind.Single;
         IsLastSingle = hasBatches ? packet.Burst is BurstKind.Single or BurstKind.DrawnSingle : IsSlowOverTcp;
         _blocked.Write(ref writer, now);
         if (_pathToken is { } token && writer.TryPathResponse(token))
             _pathToken = null;
-        _loss.OnPatience(0);
+        _loss.OnDelayRequested(0);
         var isTail = mode != Mode.Bare && FillFromLanes(ref writer, ref packet, mode);
         if (now >= _closeAt && writer.TryClose(_closeReason.GetValueOrDefault()))
         {
@@ -431,7 +431,7 @@ internal sealed class SendSession
         if (now == _burst.At)
             return ContinueBurst();
 
-        // Each datagram restarts the probe timeout, so a steady stream of lost batches causes no probe.
+        // Each datagram restarts the probe timeout, so batches that are lost one after another cause no probe.
         var isLate = now - UnansweredSince > _loss.ProbeTimeout(0);
         _burst = (now, isLate ? BurstKind.Single : Batches.Choose(now));
         _inBurst = 1;
@@ -463,21 +463,21 @@ internal sealed class SendSession
         if (!isProbe && isFull)
         {
             writer.AckThreshold = _ackThreshold;
-            _patience.OnFull();
+            _ackDelay.OnFull();
         }
-        else if (!isProbe && _patience.OnSmall(_datagramSize - writer.Remaining, packet.SentAt) is > 0 and var patience)
+        else if (!isProbe && _ackDelay.OnSmall(_datagramSize - writer.Remaining, packet.SentAt) is > 0 and var requestedDelay)
         {
-            AllowDelay(ref writer, patience);
+            AllowDelay(ref writer, requestedDelay);
         }
         var endsData = !isProbe && packet.RangeCount > 0 && !isFull;
         return endsData && _loss.ShouldWatchTail(packet.SentAt) && writer.TryPing();
     }
 
-    private void AllowDelay(ref DatagramWriter writer, long patience)
+    private void AllowDelay(ref DatagramWriter writer, long requestedDelay)
     {
-        writer.AckThreshold = PatienceRule.Threshold;
-        writer.AckPatience = patience;
-        _loss.OnPatience(patience);
+        writer.AckThreshold = AckDelayRule.Threshold;
+        writer.RequestedAckDelay = requestedDelay;
+        _loss.OnDelayRequested(requestedDelay);
     }
 
     // The PING that follows reveals the loss of the probe within a round trip.
@@ -490,10 +490,10 @@ internal sealed class SendSession
             return 0;
 
         // Congestion would take the probe, too. Linux also waits.
-        if (Congestion.IsRecovering || now < Congestion.ResumesAt || _ladder.Step > PathStep.Batches)
+        if (Congestion.IsRecovering || now < Congestion.ResumesAt || _escalation.Step > PathStep.Batches)
             return 0;
         ExpectResponse(now);
-        var writer = new DatagramWriter(target[..size], null, Terms.ConnectionId, (ulong)_loss.NextNumber, Terms.Protection);
+        var writer = new DatagramWriter(target[..size], null, Parameters.ConnectionId, (ulong)_loss.NextNumber, Parameters.Protection);
         writer.TryPing();
         writer.TryPadding(writer.Remaining);
         var packet = new SentPacket
@@ -529,7 +529,7 @@ internal sealed class SendSession
 
     private (int Largest, int Smallest) SizesOverTcp()
     {
-        var size = Math.Min(_tcpDatagramSize, Math.Max(Terms.LargestDatagram, Terms.BaseDatagramSize));
+        var size = Math.Min(_tcpDatagramSize, Math.Max(Parameters.LargestDatagram, Parameters.BaseDatagramSize));
         return (size, Math.Min(size, EthernetPayload));
     }
 

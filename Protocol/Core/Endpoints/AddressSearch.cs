@@ -13,7 +13,7 @@ internal sealed class AddressSearch(bool isName)
     private const long PostponedFor = 20 * MonotonicNanos.PerMillisecond;
 
     // The machine may have lost the local address of a socket. Or a router still directs its port to a host that is gone.
-    private const long SocketPatience = 3 * MonotonicNanos.PerSecond;
+    private const long SocketTimeout = 3 * MonotonicNanos.PerSecond;
 
     // Every second lookup chooses another address.
     private const int LookupsPerAddress = 2;
@@ -53,7 +53,7 @@ internal sealed class AddressSearch(bool isName)
             // A search asks the current address first. A handshake that the peer answers keeps its address and socket.
             _isSearching = connection.IsSearching;
             _lookedUpAt = now.Value;
-            _oldAt = now.Value + SocketPatience;
+            _oldAt = now.Value + SocketTimeout;
             _lookups = 0;
         }
         if (_isLookingUp || !(needsSocket || (_isSearching && (isNewDial || IsDue(now)))))
@@ -62,7 +62,7 @@ internal sealed class AddressSearch(bool isName)
         if (isNewDial || now.Value >= _oldAt)
         {
             IsSocketOld = true;
-            _oldAt = now.Value + SocketPatience;
+            _oldAt = now.Value + SocketTimeout;
         }
         if (isNewDial)
         {

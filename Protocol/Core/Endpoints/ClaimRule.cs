@@ -17,7 +17,7 @@ internal readonly struct ClaimRule(long silence)
     public const long Grace = 150 * MonotonicNanos.PerMillisecond;
 
     /// <summary>After so long without any answer, dialing has failed. UDP and TCP have both been tried by then.</summary>
-    public const long DialPatience = 2 * PeerRoute.DialGrace;
+    public const long DialTimeout = 2 * PeerRoute.DialGrace;
 
     /// <summary>
     /// Whether a process may get the messages that only name its address, before those that have connected later. That isn't known

@@ -142,7 +142,7 @@ internal sealed class Endpoint<TLink, TInbound>(
     }
 
     /// <summary>Changes the cookie key. Cookies of the previous key stay valid for their lifetime.</summary>
-    public void RotateCookieKey() => handshake.RotateCookieKey(TlsTerms.NewRandom(newNumber));
+    public void RotateCookieKey() => handshake.RotateCookieKey(TlsMessages.NewRandom(newNumber));
 
     private bool TryTake(out Dial dial)
     {

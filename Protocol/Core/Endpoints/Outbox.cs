@@ -66,7 +66,7 @@ internal abstract class Outbox<T>(int lanes)
     /// <summary>Whether a new message would overtake a waiting one. Akka's own remoting has no lanes. Any thread.</summary>
     /// <param name="state">The state of the route, as the sender's turn has published it.</param>
     /// <param name="lane">The lane of the message.</param>
-    public bool HasBacklog(RouteState state, int lane) => state == RouteState.Plain ? HasWaiting : CountOf(lane) != 0;
+    public bool HasBacklog(RouteState state, int lane) => state == RouteState.AkkaRemote ? HasWaiting : CountOf(lane) != 0;
 
     /// <summary>How a new message for the address travels. Any thread.</summary>
     /// <inheritdoc cref="HasBacklog" path="/param"/>
@@ -115,8 +115,8 @@ internal abstract class Outbox<T>(int lanes)
     public bool Move(RouteState state)
     {
         Owner.Check();
-        if (state == RouteState.Plain)
-            return MovePlain();
+        if (state == RouteState.AkkaRemote)
+            return MoveToAkkaRemote();
         var more = false;
         for (var lane = 0; lane < lanes && state.IsConnected(); lane++)
             more |= _lanes[lane].Count > 0 && MoveLane(lane);
@@ -180,7 +180,7 @@ internal abstract class Outbox<T>(int lanes)
     protected abstract bool TryQueue(in Waiting<T> waiting);
 
     /// <summary>Passes a message to Akka's own remoting, or reports that it is lost.</summary>
-    protected abstract void SendPlain(in Waiting<T> waiting);
+    protected abstract void SendOverAkkaRemote(in Waiting<T> waiting);
 
     private bool TryAdd(in Waiting<T> waiting, Action<MonotonicNanos>? input)
     {
@@ -228,14 +228,14 @@ internal abstract class Outbox<T>(int lanes)
         }
     }
 
-    private bool MovePlain()
+    private bool MoveToAkkaRemote()
     {
         for (long size = 0; size <= MaximumMoved;)
         {
             if (EarliestLane() is not { } lane)
                 return false;
             var waiting = lane.Peek();
-            SendPlain(waiting);
+            SendOverAkkaRemote(waiting);
             size += SizeOf(lane.Dequeue().Message);
             OnLeft(waiting.Lane, 1);
         }

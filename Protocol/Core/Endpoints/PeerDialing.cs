@@ -49,7 +49,7 @@ internal interface ISecondPath
 /// <item><b>Silence.</b> <see cref="PeerSilence"/> counts the time without an answer. Pauses of this node don't count.</item>
 /// <item>
 /// <b>The second path is tried</b> beside UDP after 1 s without a first answer (200 ms for Akka's messages). A connected peer gets
-/// 0.5 s for data that doesn't arrive (<see cref="PathLadder"/>). The path is tried at once if this node has no UDP, or if the peer has
+/// 0.5 s for data that doesn't arrive (<see cref="LossEscalation"/>). The path is tried at once if this node has no UDP, or if the peer has
 /// just dialed over TCP. The same holds if the UDP port of a peer that isn't on UDP yet is closed. <see cref="PeerRoute"/> has these times.
 /// </item>
 /// <item>
@@ -57,8 +57,8 @@ internal interface ISecondPath
 /// paused, so it first gets one more Hello and 200 ms. The setting <c>path = udp</c> forbids the change.
 /// </item>
 /// <item>
-/// <b>It returns to UDP</b> when it answers one of the probes, which are sent every 5 s, or when TCP fails. After a relapse, probes
-/// only count after a <see cref="RelapseWait"/>.
+/// <b>It returns to UDP</b> when it answers one of the probes, which are sent every 5 s, or when TCP fails. After a repeated failure, probes
+/// only count after a <see cref="PathBackoff"/>.
 /// </item>
 /// <item>
 /// <b>While UDP works</b>, <see cref="PathChoice"/> may give the data to TCP. The route stays on UDP, with the handshakes and

@@ -64,7 +64,7 @@ internal sealed class PeerTurn(Owner owner, PeerDialing dialing, ProtocolSetting
     /// <summary>Whether the connection closes or ends. Any thread.</summary>
     public bool IsEnding => IsDropped || _close is not null;
 
-    private bool IsPlain => dialing.Route.State == RouteState.Plain;
+    private bool UsesAkkaRemote => dialing.Route.State == RouteState.AkkaRemote;
 
     /// <summary>Requests to flush and close the connection.</summary>
     public void Close(CloseReason reason) => _close ??= new(reason);
@@ -143,7 +143,7 @@ internal sealed class PeerTurn(Owner owner, PeerDialing dialing, ProtocolSetting
         var hasPeerDialed = Volatile.Read(ref _dialedBy) != 0;
         switch (hasPeerDialed ? Interest.Wanted : _interest.Poll(connection, sender, now))
         {
-            case Interest.Ended when IsPlain:
+            case Interest.Ended when UsesAkkaRemote:
                 connection.Rest(UndeliveredReason.GaveUp, now);
                 return false;
             case Interest.Ended:
@@ -169,7 +169,7 @@ internal sealed class PeerTurn(Owner owner, PeerDialing dialing, ProtocolSetting
 
     /// <summary>A peer without this transport is dialed only for channels.</summary>
     private bool MustOpen(ISender sender, OutboundConnection connection) =>
-        connection.State == OutboundState.Idle && (!IsPlain || !connection.IsDrained || sender.IsAwaited);
+        connection.State == OutboundState.Idle && (!UsesAkkaRemote || !connection.IsDrained || sender.IsAwaited);
 
     private void RunPosted(MonotonicNanos now, bool isLast)
     {
@@ -186,7 +186,7 @@ internal sealed class PeerTurn(Owner owner, PeerDialing dialing, ProtocolSetting
         {
             _flushEnd = Math.Min(_flushEnd, now.Value + MonotonicNanos.ToNanos(settings.ShutdownFlushTimeout));
             connection.Close(close.Value, now);
-            connection.Hurry();
+            connection.RequestImmediateAck();
         }
         if (_drop is not null || now.Value >= _flushEnd)
             connection.Abort(_drop?.Value ?? UndeliveredReason.Closed, now);

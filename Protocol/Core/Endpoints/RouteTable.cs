@@ -32,7 +32,7 @@ internal enum RouteState : byte
     /// <summary>
     /// The peer doesn't have this transport. Akka's own remoting carries its messages, and the connection rests.
     /// </summary>
-    Plain,
+    AkkaRemote,
 }
 
 /// <summary>What a node learns about a peer.</summary>
@@ -63,7 +63,7 @@ internal enum RouteInput : byte
     TransportFound,
 
     /// <summary>No message travels through Akka's own remoting any more.</summary>
-    PlainEnded,
+    AkkaRemoteEnded,
 }
 
 /// <summary>The state machine of <see cref="PeerRoute"/>. Inputs that are not in the table have no effect.</summary>
@@ -74,11 +74,11 @@ internal static class RouteTable
     {
         (Asked, Answered) => Udp,
         (Asked, SecondPathFound) => AskedOnSecondPath,
-        (Asked, TransportMissing) => Plain,
+        (Asked, TransportMissing) => AkkaRemote,
 
         (AskedOnSecondPath, Answered) => SecondPath,
         (AskedOnSecondPath, SecondPathFailed) => Asked,
-        (AskedOnSecondPath, TransportMissing) => Plain,
+        (AskedOnSecondPath, TransportMissing) => AkkaRemote,
 
         (Udp, Silent) => UdpSilent,
         (Udp, Replaced) => Asked,
@@ -86,7 +86,7 @@ internal static class RouteTable
         (UdpSilent, Answered) => Udp,
         (UdpSilent, Replaced) => Asked,
         (UdpSilent, SecondPathFound) => SecondPathSilent,
-        (UdpSilent, TransportMissing) => Plain,
+        (UdpSilent, TransportMissing) => AkkaRemote,
 
         (SecondPath, Silent) => SecondPathSilent,
         (SecondPath, Replaced) => AskedOnSecondPath,
@@ -97,13 +97,13 @@ internal static class RouteTable
         (SecondPathSilent, Replaced) => AskedOnSecondPath,
         (SecondPathSilent, SecondPathFailed) => UdpSilent,
         (SecondPathSilent, UdpAnswered) => UdpSilent,
-        (SecondPathSilent, TransportMissing) => Plain,
+        (SecondPathSilent, TransportMissing) => AkkaRemote,
 
-        (Plain, TransportFound) => Settling,
-        (Plain, PlainEnded) => Asked,
+        (AkkaRemote, TransportFound) => Settling,
+        (AkkaRemote, AkkaRemoteEnded) => Asked,
 
-        (Settling, PlainEnded) => Asked,
-        (Settling, TransportMissing) => Plain,
+        (Settling, AkkaRemoteEnded) => Asked,
+        (Settling, TransportMissing) => AkkaRemote,
 
         _ => null,
     };

@@ -34,8 +34,8 @@ internal static class WayRule
             return Way.Outbox;
 
         // Akka doesn't say which process it reaches.
-        if (state == RouteState.Plain)
-            return process is null ? Way.Plain : Way.Outbox;
+        if (state == RouteState.AkkaRemote)
+            return process is null ? Way.AkkaRemote : Way.Outbox;
         if (!state.IsConnected())
             return Way.Outbox;
         return process is null || process == connected ? Way.Connection : Way.Outbox;
@@ -66,7 +66,7 @@ internal enum Way
     Connection,
 
     /// <summary>Its sender passes it to Akka's own remoting.</summary>
-    Plain,
+    AkkaRemote,
 }
 
 /// <summary>How waiting messages for one process travel.</summary>

@@ -87,7 +87,7 @@ internal sealed class Dialer
     }
 
     /// <summary>Sends the next Hello of an active dial immediately.</summary>
-    public void Hurry(long now)
+    public void SendHelloNow(long now)
     {
         if (IsActive)
             (_nextHello, _interval) = (now, MonotonicNanos.ToNanos(_settings.HandshakeRetryInterval));
@@ -173,7 +173,7 @@ internal sealed class Dialer
     }
 
     /// <summary>This process was suspended for some time, until now.</summary>
-    public void OnAbsence(long suspended)
+    public void OnResumed(long suspended)
     {
         if (FailsAt == long.MaxValue)
             return;

@@ -5,7 +5,7 @@ namespace ActorUdp.Protocol;
 
 /// <summary>
 /// Sends the log of one reliable lane: tracks which bytes are sent, acknowledged or lost on the current connection. The log
-/// outlives connections. Stream offset 0 is where the log started when the connection began.
+/// outlives connections. Lane offset 0 is where the log started when the connection began.
 /// </summary>
 internal sealed class LaneSender(int lane, ByteLog log)
 {
@@ -22,13 +22,13 @@ internal sealed class LaneSender(int lane, ByteLog log)
     private readonly RangeSet _lost = new();
     private volatile bool _wasBlocked;
 
-    // The log offset of stream offset 0.
+    // The log offset of lane offset 0.
     private long _base;
 
     // Where messages begin that wait until it is known which incarnation of the peer gets them; null if none do.
     private LogPosition? _held;
 
-    // The following are stream offsets. The next new byte, the end of the acknowledged prefix, and the known end of readable
+    // The following are lane offsets. The next new byte, the end of the acknowledged prefix, and the known end of readable
     // bytes.
     private long _next;
     private long _acknowledgedPrefix;
@@ -36,7 +36,7 @@ internal sealed class LaneSender(int lane, ByteLog log)
 
     public ByteLog Log => log;
 
-    /// <summary>The flow control limit: data beyond this stream offset must not be sent.</summary>
+    /// <summary>The flow control limit: data beyond this lane offset must not be sent.</summary>
     public long SendLimit { get; private set; }
 
     /// <summary>The limit in the last BLOCKED frame, or -1 to send another.</summary>
@@ -58,7 +58,7 @@ internal sealed class LaneSender(int lane, ByteLog log)
         get => _readable > _next || !_lost.IsEmpty;
     }
 
-    /// <summary>The stream offset of the first byte that isn't acknowledged.</summary>
+    /// <summary>The lane offset of the first byte that isn't acknowledged.</summary>
     public long FirstMissing => _acknowledgedPrefix;
 
     /// <summary>Whether everything that was sent is acknowledged.</summary>

@@ -34,7 +34,7 @@ internal sealed class ReceiveMemory(long windows, long messages, long largest, S
     private const int HarmlessPart = 16;
 
     // Within this time, a peer confirms messages, or counts as silent.
-    private const long ShortPatience = MonotonicNanos.PerSecond;
+    private const long ConfirmationTimeout = MonotonicNanos.PerSecond;
 
     private readonly Lock _lock = new();
 
@@ -94,7 +94,7 @@ internal sealed class ReceiveMemory(long windows, long messages, long largest, S
         lock (_lock)
         {
             _waitsSince = Math.Min(_waitsSince, now);
-            _isOverdue = now - _waitsSince >= ShortPatience + (sending.HasSilentPeers ? forSilentPeers : 0);
+            _isOverdue = now - _waitsSince >= ConfirmationTimeout + (sending.HasSilentPeers ? forSilentPeers : 0);
         }
         Serve();
     }

@@ -40,7 +40,7 @@ internal sealed class BatchTrial(ulong seed)
     // A trial says nothing about a later fault, or one that another fault has hidden. So a rest also ends with so many damaged batches.
     private const int DamagedInRest = 2 * RestFactor;
 
-    private readonly RelapseWait _wait = new();
+    private readonly PathBackoff _wait = new();
     private Random? _coin;
     private int _score;
     private int _limit;
@@ -59,8 +59,8 @@ internal sealed class BatchTrial(ulong seed)
     /// <summary>Whether a trial runs. Any thread.</summary>
     public bool IsOpen => _score > 0;
 
-    /// <inheritdoc cref="RelapseWait.IsRelapse"/>
-    public bool IsRelapse => _wait.IsRelapse;
+    /// <inheritdoc cref="PathBackoff.HasFailedAgain"/>
+    public bool HasFailedAgain => _wait.HasFailedAgain;
 
     /// <summary>Decides how the next burst leaves.</summary>
     public BurstKind Choose(long now)

@@ -8,7 +8,7 @@ namespace ActorUdp.Protocol;
 internal sealed class ClosedPortRule
 {
     // Hosts limit their refusals, and a host may vanish after its process. Memory must stay limited then, too.
-    private const long Patience = MonotonicNanos.PerSecond;
+    private const long RefusalTimeout = MonotonicNanos.PerSecond;
 
     private long _askedAt;
     private long _rtt;
@@ -23,7 +23,7 @@ internal sealed class ClosedPortRule
     {
         _askedAt = now;
         _rtt = rtt;
-        NextTimeout = now + Patience + (2 * rtt);
+        NextTimeout = now + RefusalTimeout + (2 * rtt);
     }
 
     /// <summary>The port no longer counts as closed.</summary>

@@ -257,14 +257,14 @@ internal sealed class PathChoice
             new(a.Bytes + b.Bytes, a.Busy + b.Busy, a.Backlog + b.Backlog, a.Length + b.Length);
     }
 
-    /// <summary>A time that is four times as long with each use, up to that of a relapse.</summary>
+    /// <summary>A time that is four times as long with each use, up to that of a repeated failure.</summary>
     private struct GrowingTime()
     {
         private long _last = 0;
 
         public long Next(long first)
         {
-            _last = Math.Max(first, Math.Min(4 * _last, RelapseWait.Longest));
+            _last = Math.Max(first, Math.Min(4 * _last, PathBackoff.Longest));
             return _last;
         }
     }

@@ -3,7 +3,7 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// The receiving side of one reliable lane: accepts stream data in any order, and returns whole messages in order. It holds at
+/// The receiving side of one reliable lane: accepts its bytes in any order, and returns whole messages in order. It holds at
 /// most one window of data, one message in assembly, and a limited number of gaps. If an allocation fails, the call can be
 /// repeated.
 /// </summary>

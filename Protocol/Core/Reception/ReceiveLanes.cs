@@ -122,7 +122,7 @@ internal sealed class ReceiveLanes
         _turn = MessagesPerTurn;
     }
 
-    /// <summary>Stream data arrived.</summary>
+    /// <summary>Bytes of a lane have arrived.</summary>
     public void OnArrival(int lane)
     {
         _isTrimmed = false;

@@ -19,7 +19,7 @@ internal sealed class SocketBudget(long buffer)
     /// <summary>Connections that transfer within this time meet in the buffer, if the receiver waits for a processor.</summary>
     private const long Period = 10 * MonotonicNanos.PerMillisecond;
 
-    /// <summary>Without an overflow, the total doubles in this time. A crowd of senders is remembered for as long.</summary>
+    /// <summary>Without an overflow, the total doubles in this time. A peak in the number of senders is remembered for as long.</summary>
     private const long Memory = 10 * MonotonicNanos.PerSecond;
 
     /// <summary>After so many doublings, the total limits nobody.</summary>
@@ -33,8 +33,8 @@ internal sealed class SocketBudget(long buffer)
     /// <summary>What one system call sends at most.</summary>
     private const long Batch = 1 << 16;
 
-    /// <summary>All loans together, as a multiple of the buffer. More causes overflows, and saves no time (gather).</summary>
-    private const double LentBuffers = 1.5;
+    /// <summary>All extra shares together, as a multiple of the buffer. More causes overflows, and saves no time (gather).</summary>
+    private const double ExtraBuffers = 1.5;
 
     private long _overflows;
     private long _overflowedAt;
@@ -43,9 +43,9 @@ internal sealed class SocketBudget(long buffer)
     private long _period = long.MinValue;
     private int _senders;
     private int _previousSenders;
-    private long _lent;
-    private int _crowd = 1;
-    private long _crowdAt;
+    private long _extraInUse;
+    private int _peakSenders = 1;
+    private long _peakAt;
 
     /// <summary>The system has dropped datagrams, because the buffer was full.</summary>
     public void OnOverflow(long now)
@@ -60,44 +60,44 @@ internal sealed class SocketBudget(long buffer)
     }
 
     /// <summary>Finds the share of a connection that has just received datagrams.</summary>
-    /// <param name="seat">Belongs to that connection.</param>
+    /// <param name="usage">Belongs to that connection.</param>
     /// <param name="isTransferring">Whether more of its datagrams are about to follow.</param>
     /// <param name="now">The current time.</param>
-    public Budget ShareOf(ref Seat seat, bool isTransferring, long now)
+    public Budget ShareOf(ref Usage usage, bool isTransferring, long now)
     {
-        Repay(ref seat);
+        ReturnExtra(ref usage);
         if (isTransferring)
-            Count(ref seat, now);
+            Count(ref usage, now);
         var total = TotalAt(now);
         if (double.IsPositiveInfinity(total))
             return new Budget(Budget.NoLimit, _overflows);
 
-        // A connection that rests begins its next transfer without asking. The whole crowd may do that at the same moment.
-        var senders = isTransferring ? Math.Max(_senders, _previousSenders) : _crowd;
+        // A connection that rests begins its next transfer without asking. All senders may do that at the same moment.
+        var senders = isTransferring ? Math.Max(_senders, _previousSenders) : _peakSenders;
         var share = Math.Max(1, (long)(total / senders));
         if (isTransferring)
-            Lend(ref seat, Math.Min(Batch, (long)total) - share);
-        return new Budget(share + seat.Loan, _overflows);
+            GrantExtra(ref usage, Math.Min(Batch, (long)total) - share);
+        return new Budget(share + usage.Extra, _overflows);
     }
 
     /// <summary>
-    /// A small flight costs both nodes nearly as much as a whole batch. So some of a crowd may fill their shares up to a batch.
+    /// A small flight costs both nodes nearly as much as a whole batch. So some of many senders may fill their shares up to a batch.
     /// They begin one after the other, while the receiver runs and empties the buffer.
     /// </summary>
-    private void Lend(ref Seat seat, long missing)
+    private void GrantExtra(ref Usage usage, long missing)
     {
-        if (missing <= 0 || _lent + missing > LentBuffers * buffer)
+        if (missing <= 0 || _extraInUse + missing > ExtraBuffers * buffer)
             return;
-        seat.Loan = missing;
-        _lent += missing;
+        usage.Extra = missing;
+        _extraInUse += missing;
     }
 
-    // Loans also end with their period, because a connection may never be heard again.
-    private void Repay(ref Seat seat)
+    // Extra shares also end with their period, because a connection may never be heard again.
+    private void ReturnExtra(ref Usage usage)
     {
-        if (seat.Period == _period)
-            _lent -= seat.Loan;
-        seat.Loan = 0;
+        if (usage.Period == _period)
+            _extraInUse -= usage.Extra;
+        usage.Extra = 0;
     }
 
     private double TotalAt(long now)
@@ -106,7 +106,7 @@ internal sealed class SocketBudget(long buffer)
         return _overflows == 0 || doublings > LastDoubling ? double.PositiveInfinity : _total * Math.Pow(2, doublings);
     }
 
-    private void Count(ref Seat seat, long now)
+    private void Count(ref Usage usage, long now)
     {
         // The threads of the connections read the clock at different moments.
         var period = Math.Max(_period, now / Period);
@@ -114,23 +114,23 @@ internal sealed class SocketBudget(long buffer)
         {
             _previousSenders = period == _period + 1 ? _senders : 0;
             _senders = 0;
-            _lent = 0;
+            _extraInUse = 0;
             _period = period;
         }
-        if (seat.Period != period)
+        if (usage.Period != period)
             _senders++;
-        seat.Period = period;
-        if (_senders >= _crowd || now - _crowdAt > Memory)
+        usage.Period = period;
+        if (_senders >= _peakSenders || now - _peakAt > Memory)
         {
-            _crowd = Math.Max(_senders, _previousSenders);
-            _crowdAt = now;
+            _peakSenders = Math.Max(_senders, _previousSenders);
+            _peakAt = now;
         }
     }
 
     /// <summary>Remembers when a connection was last counted, and what it got beyond its share.</summary>
-    internal struct Seat
+    internal struct Usage
     {
         public long? Period;
-        public long Loan;
+        public long Extra;
     }
 }

@@ -6,8 +6,8 @@ namespace ActorUdp.Protocol;
 /// Its sender reports it. Nanoseconds.
 /// </summary>
 /// <param name="lanes">Those of the connection.</param>
-/// <param name="patience">After so long without an answer, a peer is unreachable.</param>
-internal sealed class StalledMessages(ReceiveLanes lanes, long patience)
+/// <param name="giveUpTimeout">After so long without an answer, a peer is unreachable.</param>
+internal sealed class StalledMessages(ReceiveLanes lanes, long giveUpTimeout)
 {
     private const long CheckInterval = MonotonicNanos.PerSecond;
     private const long RetryInterval = 10 * MonotonicNanos.PerMillisecond;
@@ -25,7 +25,7 @@ internal sealed class StalledMessages(ReceiveLanes lanes, long patience)
     private long RetryAt => _memory.Node.AwaitsSending(_memory) ? Math.Max(0, _retriedAt + RetryInterval) : Deadline.Never;
 
     /// <summary>The peer has sent data, or said that flow control prevents that.</summary>
-    public void OnSending(long now) => _overdueAt = now + patience;
+    public void OnSending(long now) => _overdueAt = now + giveUpTimeout;
 
     /// <returns>Whether the connection must end.</returns>
     public bool OnTimeout(long now)
@@ -33,7 +33,7 @@ internal sealed class StalledMessages(ReceiveLanes lanes, long patience)
         if (now >= RetryAt)
         {
             _retriedAt = now;
-            _memory.Node.Retry(now, forSilentPeers: patience);
+            _memory.Node.Retry(now, forSilentPeers: giveUpTimeout);
         }
         if (now < CheckAt)
             return false;

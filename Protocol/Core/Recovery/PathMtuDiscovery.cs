@@ -24,7 +24,7 @@ internal sealed class PathMtuDiscovery
     public const int BlackHoleLosses = 4;
 
     /// <summary>When to search again for a size above the one found (PMTU_RAISE_TIMER). Its probes risk no message.</summary>
-    public const long RaiseInterval = RelapseWait.Longest;
+    public const long RaiseInterval = PathBackoff.Longest;
 
     private const int Jumbo = 8_972;
     private const int Ethernet = 1_472;

@@ -92,10 +92,10 @@ internal sealed class InboundHandshake
     /// Whether the dialer lets this node wait for too long. Peers send their first flight at once, so an incomplete one gets no
     /// time.
     /// </summary>
-    internal bool IsStalled(long patience, long now)
+    internal bool IsStalled(long stallTime, long now)
     {
         CountTime(now);
-        return !IsOver && !Stream.Exchange!.IsComputing && (Waited >= patience || Stream.CountWritten() == 0);
+        return !IsOver && !Stream.Exchange!.IsComputing && (Waited >= stallTime || Stream.CountWritten() == 0);
     }
 
     /// <summary>The exchange has ended or failed. The dialer has as much time again to receive the answer.</summary>
@@ -109,7 +109,7 @@ internal sealed class InboundHandshake
     /// <returns>Whether the caller must accept or refuse it. If not, it was refused.</returns>
     internal bool OnMessage(ReadOnlySpan<byte> message, long now)
     {
-        if (!TlsTerms.TryReadDialer(message, out var random, out var address, out var hello))
+        if (!TlsMessages.TryReadDialer(message, out var random, out var address, out var hello))
         {
             Refuse((RejectReason.Unspecified, "the message inside TLS is not valid"));
             return false;
@@ -137,7 +137,7 @@ internal sealed class InboundHandshake
 
     private void Send(ReadOnlySpan<byte> answer)
     {
-        Stream.Exchange!.Send(TlsTerms.OfListener(_random, answer));
+        Stream.Exchange!.Send(TlsMessages.OfListener(_random, answer));
         _isAnswered = true;
     }
 }

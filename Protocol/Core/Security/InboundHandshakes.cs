@@ -21,8 +21,8 @@ internal sealed class InboundHandshakes(
     public const int Unreserved = Maximum * 3 / 4;
 
     // A dialer is stalled when this node has waited for it this many times as long as for others, and at least for the minimum.
-    private const int Patience = 4;
-    private const long MinimumPatience = MonotonicNanos.PerSecond;
+    private const int StallFactor = 4;
+    private const long MinimumStallTime = MonotonicNanos.PerSecond;
 
     private static readonly SecureExchangeFailure _incomplete = new(
         SecureExchangeProblem.Incomplete,
@@ -182,7 +182,7 @@ internal sealed class InboundHandshakes(
         _waiting.Remove(dialer);
         var retryInterval = MonotonicNanos.ToNanos(settings.HandshakeRetryInterval);
         var stream = new HandshakeStream(() => newExchange(dialer.Path), dialer.Id, dialer.Hello.ConnectionId, retryInterval);
-        var random = TlsTerms.NewRandom(newNumber);
+        var random = TlsMessages.NewRandom(newNumber);
         var handshake = new InboundHandshake(listener, dialer.Hello, dialer.Host, dialer.Path, stream, random, now);
         _handshakes.Add(handshake);
         _byId.Add(dialer.Id, handshake);
@@ -207,7 +207,7 @@ internal sealed class InboundHandshakes(
     }
 
     /// <summary>
-    /// Finds a place for a handshake. Handshakes that make progress keep theirs, or a crowd of dialers would displace each other
+    /// Finds a place for a handshake. Handshakes that make progress keep theirs, or many dialers would displace each other
     /// for ever. The exception is for a host without any handshake, so that a flood from other hosts can't keep it out.
     /// </summary>
     private bool TryMakeRoom(ulong host, long now)
@@ -233,11 +233,11 @@ internal sealed class InboundHandshakes(
     /// <param name="now">The current time.</param>
     private InboundHandshake? FindStalled(int least, long now)
     {
-        var patience = Math.Max(Patience * _usualWait, MinimumPatience);
+        var stallTime = Math.Max(StallFactor * _usualWait, MinimumStallTime);
         InboundHandshake? found = null;
         foreach (var handshake in _handshakes)
         {
-            if (handshake.IsStalled(patience, now) && _runningByHost[handshake.Host] is var running && running >= least)
+            if (handshake.IsStalled(stallTime, now) && _runningByHost[handshake.Host] is var running && running >= least)
                 (found, least) = (handshake, running + 1);
         }
         return found;

@@ -43,7 +43,7 @@ internal sealed class Renewal : IDisposable
     /// <returns>Whether the Retry answers a Hello of this attempt.</returns>
     public bool TakesRetry(ulong attempt, in RetryMessage retry, long now)
     {
-        if (!_dialer.IsVerification(attempt) || retry.Uid != _session.Terms.Uid)
+        if (!_dialer.IsVerification(attempt) || retry.Uid != _session.Parameters.Uid)
             return false;
         _dialer.ProveReplacement(retry, now);
         return true;
@@ -59,10 +59,10 @@ internal sealed class Renewal : IDisposable
             _dialer.OnHandshake();
             _stream?.Dispose();
             _stream = new(_tls.NewExchange, _localId, message.SourceId, MonotonicNanos.ToNanos(_settings.HandshakeRetryInterval));
-            _random = TlsTerms.NewRandom(_newNumber);
+            _random = TlsMessages.NewRandom(_newNumber);
             Span<byte> hello = stackalloc byte[Datagram.HelloMinimumSize];
             var length = _dialer.WriteHelloInTls(hello, _localId);
-            _stream.Begin().Send(TlsTerms.OfDialer(_random, _tls.DialedAddress, hello[..length]));
+            _stream.Begin().Send(TlsMessages.OfDialer(_random, _tls.DialedAddress, hello[..length]));
         }
         return _stream.OnMessage(message, now);
     }
@@ -97,8 +97,8 @@ internal sealed class Renewal : IDisposable
             IsDeclined = !IsWelcome(message);
             if (IsDeclined)
                 return;
-            byte[] secret = [.. _random, .. message.AsSpan(0, TlsTerms.RandomSize)];
-            ((PacketSeal)_session.Terms.Protection).Adopt(
+            byte[] secret = [.. _random, .. message.AsSpan(0, TlsMessages.RandomSize)];
+            ((PacketSeal)_session.Parameters.Protection).Adopt(
                 new(secret, isDialer: true, _settings.DatagramsPerKey, now, exchange.NewCipher)
                 {
                     Credentials = exchange.Credentials,
@@ -108,9 +108,9 @@ internal sealed class Renewal : IDisposable
         }
     }
 
-    private bool IsWelcome(ReadOnlySpan<byte> message) => message.Length >= TlsTerms.RandomSize
-        && Datagram.Open(message[TlsTerms.RandomSize..], out var header, out var body) == Verdict.Ok
+    private bool IsWelcome(ReadOnlySpan<byte> message) => message.Length >= TlsMessages.RandomSize
+        && Datagram.Open(message[TlsMessages.RandomSize..], out var header, out var body) == Verdict.Ok
         && (header.Type, header.ConnectionId) == (PacketType.Welcome, _localId)
         && WelcomeMessage.Read(body, out var welcome) == Verdict.Ok
-        && (welcome.Uid, welcome.ConnectionId) == (_session.Terms.Uid, _session.Terms.ConnectionId);
+        && (welcome.Uid, welcome.ConnectionId) == (_session.Parameters.Uid, _session.Parameters.ConnectionId);
 }

@@ -59,10 +59,10 @@ internal ref struct DatagramWriter
         set => _target[PacketHeader.FlagsOffset] = Wire.AckThreshold.ToFlags(value);
     }
 
-    /// <summary>The dialer's <see cref="Wire.AckPatience"/>. Set it after the threshold.</summary>
-    internal readonly long AckPatience
+    /// <summary>The dialer's <see cref="Wire.RequestedAckDelay"/>. Set it after the threshold.</summary>
+    internal readonly long RequestedAckDelay
     {
-        set => _target[PacketHeader.FlagsOffset] |= Wire.AckPatience.ToFlags(value);
+        set => _target[PacketHeader.FlagsOffset] |= Wire.RequestedAckDelay.ToFlags(value);
     }
 
     /// <summary>The size of a STREAM frame without its data, in bytes.</summary>

@@ -1,6 +1,6 @@
 namespace ActorUdp.Protocol.Wire;
 
-/// <summary>The lane numbers of a connection. Each lane is an ordered stream of bytes.</summary>
+/// <summary>The lane numbers of a connection. Each lane is an ordered sequence of bytes.</summary>
 internal static class LaneIds
 {
     /// <summary>Small messages with the highest priority.</summary>

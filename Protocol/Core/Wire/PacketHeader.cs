@@ -19,16 +19,16 @@ namespace ActorUdp.Protocol.Wire;
 /// Data and Sealed from a dialer: its acknowledgement threshold, a result of <see cref="Wire.AckThreshold.AtMost"/>. Otherwise
 /// the minimum.
 /// </param>
-/// <param name="AckPatience">Data and Sealed from a dialer: a result of <see cref="Wire.AckPatience.AtMost"/>. Otherwise 0.</param>
+/// <param name="RequestedAckDelay">Data and Sealed from a dialer: a result of <see cref="Wire.RequestedAckDelay.AtMost"/>. Otherwise 0.</param>
 internal readonly record struct PacketHeader(
-    PacketType Type, ulong ConnectionId, ulong PacketNumber, int AckThreshold = Wire.AckThreshold.Minimum, long AckPatience = 0)
+    PacketType Type, ulong ConnectionId, ulong PacketNumber, int AckThreshold = Wire.AckThreshold.Minimum, long RequestedAckDelay = 0)
 {
     /// <summary>'A', 'U' in memory order.</summary>
     public const ushort Magic = 0x5541;
 
     /// <summary>
     /// The version in the header. Hello, Retry and Reject always have version 1, so that nodes without a common version can
-    /// report the mismatch. Version 2 only adds <see cref="HandshakeFields"/> and <see cref="AckPatience"/>.
+    /// report the mismatch. Version 2 only adds <see cref="HandshakeFields"/> and <see cref="RequestedAckDelay"/>.
     /// </summary>
     public const byte Version = 1;
 
@@ -40,7 +40,7 @@ internal readonly record struct PacketHeader(
 
     /// <summary>
     /// The offset of the flags: u8. In Data and Sealed, bits 1 to 3 are the <see cref="AckThreshold"/>, and bits 4 to 6 the
-    /// <see cref="AckPatience"/>. In Sealed, bit 0 changes with each key. All other bits are reserved and must be 0.
+    /// <see cref="RequestedAckDelay"/>. In Sealed, bit 0 changes with each key. All other bits are reserved and must be 0.
     /// </summary>
     public const int FlagsOffset = 3;
 
@@ -80,8 +80,8 @@ internal readonly record struct PacketHeader(
         var flags = datagram[FlagsOffset];
         var allowed = type switch
         {
-            PacketType.Data => Wire.AckThreshold.Mask | Wire.AckPatience.Mask,
-            PacketType.Sealed => Wire.AckThreshold.Mask | Wire.AckPatience.Mask | PacketSeal.PhaseFlag,
+            PacketType.Data => Wire.AckThreshold.Mask | Wire.RequestedAckDelay.Mask,
+            PacketType.Sealed => Wire.AckThreshold.Mask | Wire.RequestedAckDelay.Mask | PacketSeal.PhaseFlag,
             _ => 0,
         };
         if ((flags & ~allowed) != 0)
@@ -98,7 +98,7 @@ internal readonly record struct PacketHeader(
             BinaryPrimitives.ReadUInt64LittleEndian(datagram[ConnectionIdOffset..]),
             packetNumber,
             Wire.AckThreshold.OfFlags(flags),
-            Wire.AckPatience.OfFlags(flags));
+            Wire.RequestedAckDelay.OfFlags(flags));
         return Verdict.Ok;
     }
 
@@ -116,7 +116,7 @@ internal readonly record struct PacketHeader(
             throw new ArgumentException($"The target has {target.Length} bytes; a header needs {Size}.", nameof(target));
         BinaryPrimitives.WriteUInt16LittleEndian(target[MagicOffset..], Magic);
         target[VersionAndTypeOffset] = (byte)((Version << 4) | (byte)Type);
-        target[FlagsOffset] = (byte)(Wire.AckThreshold.ToFlags(AckThreshold) | Wire.AckPatience.ToFlags(AckPatience));
+        target[FlagsOffset] = (byte)(Wire.AckThreshold.ToFlags(AckThreshold) | Wire.RequestedAckDelay.ToFlags(RequestedAckDelay));
         BinaryPrimitives.WriteUInt64LittleEndian(target[ConnectionIdOffset..], ConnectionId);
         BinaryPrimitives.WriteUInt64LittleEndian(target[PacketNumberOffset..], PacketNumber);
     }

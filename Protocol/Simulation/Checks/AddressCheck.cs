@@ -12,12 +12,12 @@ internal sealed class AddressCheck(SimulatedNode node)
 {
     private readonly HashSet<Address> _validated = [];
     private readonly Dictionary<ulong, Address> _challenged = [];
-    private readonly Dictionary<Address, long> _allowance = [];
+    private readonly Dictionary<Address, long> _sendableBytes = [];
 
     /// <summary>Call for each datagram that the node receives.</summary>
     public void OnReceived(ReadOnlySpan<byte> datagram, Address source)
     {
-        _allowance[source] = _allowance.GetValueOrDefault(source) + 3 * datagram.Length;
+        _sendableBytes[source] = _sendableBytes.GetValueOrDefault(source) + 3 * datagram.Length;
         if (_challenged.Count == 0)
         {
             node.World.Seals.FollowKeyUpdate(datagram);
@@ -41,10 +41,10 @@ internal sealed class AddressCheck(SimulatedNode node)
     {
         if (_validated.Contains(target))
             return;
-        var allowance = _allowance.GetValueOrDefault(target) - datagram.Length;
-        if (allowance < 0)
-            throw new SimulationException($"{node} exceeds the anti-amplification limit of {target} by {-allowance} bytes");
-        _allowance[target] = allowance;
+        var sendableBytes = _sendableBytes.GetValueOrDefault(target) - datagram.Length;
+        if (sendableBytes < 0)
+            throw new SimulationException($"{node} exceeds the anti-amplification limit of {target} by {-sendableBytes} bytes");
+        _sendableBytes[target] = sendableBytes;
         node.World.Seals.Open(datagram, out var header, out var body);
         if (header.Type != PacketType.Data)
             return;

@@ -393,16 +393,16 @@ internal sealed class FaultInjector
 
     private Address NewAddress(Place place) => new((ushort)place.Index, _world.NewPort());
 
-    private void AwaitShutdown(SimulatedNode node, long patience)
+    private void AwaitShutdown(SimulatedNode node, long timeLimit)
     {
         const long Step = 5 * MonotonicNanos.PerMillisecond;
         After(Step, () =>
         {
             if (node.IsDead)
                 return;
-            if (node.Senders.Count > 0 && patience > 0)
+            if (node.Senders.Count > 0 && timeLimit > 0)
             {
-                AwaitShutdown(node, patience - Step);
+                AwaitShutdown(node, timeLimit - Step);
                 return;
             }
             var place = node.Place;

@@ -40,7 +40,7 @@ internal sealed class SenderLink : EndpointLink, ISender
         _check = new SenderCheck(this);
         _socket = NewSocket();
         _second = new SecondPath(this);
-        var dialing = new PeerDialing(new PeerRoute(patience: null, Now), _second, HasHostName);
+        var dialing = new PeerDialing(new PeerRoute(timeouts: null, Now), _second, HasHostName);
         Turn = new PeerTurn(Owner, dialing, node.Settings, Now);
     }
 

@@ -53,7 +53,7 @@ internal sealed class UpgradeRun(Random random, Action<string>? trace)
         Send(Seconds(1));
         if (!Clock.RunUntil(() => !Missing().Any(), _settling))
             throw new SimulationException($"upgrade: message {Missing().First()} isn't delivered");
-        if (Process!.HasTransport && Sender.State == RouteState.Plain)
+        if (Process!.HasTransport && Sender.State == RouteState.AkkaRemote)
             throw new SimulationException("upgrade: messages use Akka's remoting, although the process has this transport");
 
         IEnumerable<int> Missing() => Enumerable.Range(first, _sent - first).Where(number => !_delivered.Contains(number));

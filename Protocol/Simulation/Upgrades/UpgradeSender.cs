@@ -10,7 +10,7 @@ namespace ActorUdp.Simulation.Upgrades;
 internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lanes), ISender, ISecondPath
 {
     // Akka's defaults.
-    private static readonly Patience _patience =
+    private static readonly PeerTimeouts _timeouts =
         new(Answer: 15 * MonotonicNanos.PerSecond, Gate: 5 * MonotonicNanos.PerSecond, System: 180 * MonotonicNanos.PerSecond);
 
     private static readonly TimeSpan _delay = TimeSpan.FromMilliseconds(1);
@@ -51,8 +51,8 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
     {
         var message = new Waiting<int>(number, lane, run.Clock.NowNanos);
         var way = WayOf(State, lane);
-        if (way == Way.Plain)
-            SendPlain(message);
+        if (way == Way.AkkaRemote)
+            SendOverAkkaRemote(message);
         else if (way == Way.Outbox || !TryQueue(message))
             TryAdd(number, lane, message.Since);
     }
@@ -66,7 +66,7 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
         Post(now => Turn.Dialing.Route.OnPeerDialed(now));
     }
 
-    public void OnDisassociated() => Post(now => Turn.Dialing.Route.Fire(RouteInput.PlainEnded, now));
+    public void OnDisassociated() => Post(now => Turn.Dialing.Route.Fire(RouteInput.AkkaRemoteEnded, now));
 
     public bool Receive(MonotonicNanos now)
     {
@@ -106,7 +106,7 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
     {
         if (run.Process is null || _question is not null)
             Turn.Dialing.OnMissing(Connection, isRefused: false, now);
-        if (run.Process is null || Turn.Dialing.Route.State == RouteState.Plain)
+        if (run.Process is null || Turn.Dialing.Route.State == RouteState.AkkaRemote)
             return;
         var question = _question = new();
         run.Process.Ask(hasTransport => Later(answeredAt =>
@@ -146,7 +146,7 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
         return result == SendResult.Accepted;
     }
 
-    protected override void SendPlain(in Waiting<int> waiting) => run.Process?.SendPlain(waiting.Message, waiting.Lane);
+    protected override void SendOverAkkaRemote(in Waiting<int> waiting) => run.Process?.SendOverAkkaRemote(waiting.Message, waiting.Lane);
 
     private void Publish()
     {
@@ -201,7 +201,7 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
         if (_link is null)
         {
             Owner = new();
-            var dialing = new PeerDialing(new PeerRoute(_patience, now), this);
+            var dialing = new PeerDialing(new PeerRoute(_timeouts, now), this);
             _link = (new(Owner, dialing, run.Settings, now),
                 new(run.Settings, _identity, run.NewId, run.NewId(), now) { Owner = Owner });
         }

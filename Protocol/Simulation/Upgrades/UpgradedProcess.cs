@@ -12,11 +12,11 @@ internal sealed class UpgradedProcess
     private readonly UpgradeRun _run;
     private readonly LocalIdentity _identity;
     private readonly ListenerHandshake _listener;
-    private readonly TimeSpan _plainDelay;
+    private readonly TimeSpan _akkaDelay;
     private readonly int[] _lastOfLane = [.. Enumerable.Repeat(-1, UpgradeRun.Lanes)];
     private readonly byte[] _buffer;
     private InboundConnection? _connection;
-    private int _lastPlain = -1;
+    private int _lastOverAkka = -1;
     private bool _hasEnded;
     private bool _isAssociated;
 
@@ -26,7 +26,7 @@ internal sealed class UpgradedProcess
         _identity = new(run.NewId(), "", "receiver", "receiver:1");
         _listener = new(run.Settings, _identity, new byte[Cookie.KeySize], new byte[Cookie.KeySize]);
         _buffer = new byte[run.Settings.LargestDatagram];
-        _plainDelay = run.Seconds(0.3);
+        _akkaDelay = run.Seconds(0.3);
         var kind = run.Random.Next(3);
         run.Note($"a process starts, and its transport {kind switch { 0 => "never", 1 => "at once", _ => "later" }}");
         if (kind != 0)
@@ -43,11 +43,11 @@ internal sealed class UpgradedProcess
     }
 
     /// <summary>Akka's own remoting delivers a message.</summary>
-    public void SendPlain(int number, int lane) => OverAkka(() =>
+    public void SendOverAkkaRemote(int number, int lane) => OverAkka(() =>
     {
-        if (number < _lastPlain)
-            throw new SimulationException($"upgrade: message {_lastPlain} overtakes {number} in Akka's remoting");
-        _lastPlain = number;
+        if (number < _lastOverAkka)
+            throw new SimulationException($"upgrade: message {_lastOverAkka} overtakes {number} in Akka's remoting");
+        _lastOverAkka = number;
         Deliver(number, lane, "Akka's remoting");
     });
 
@@ -55,7 +55,7 @@ internal sealed class UpgradedProcess
     public void Ask(Action<bool> onAnswer) => OverAkka(() =>
     {
         var hasTransport = HasTransport;
-        Later(_plainDelay, () => onAnswer(hasTransport));
+        Later(_akkaDelay, () => onAnswer(hasTransport));
     });
 
     /// <summary>Receives a datagram, and returns the answers.</summary>
@@ -113,7 +113,7 @@ internal sealed class UpgradedProcess
     private void OverAkka(Action arrive)
     {
         _isAssociated = true;
-        Later(_plainDelay, arrive);
+        Later(_akkaDelay, arrive);
     }
 
     private void Later(TimeSpan delay, Action action) => _run.Clock.After(delay, () =>

@@ -8,7 +8,7 @@ public class SocketBudgetSpec
     private const long Millisecond = MonotonicNanos.PerMillisecond;
 
     private readonly SocketBudget _socket = new(Buffer);
-    private readonly SocketBudget.Seat[] _seats = new SocketBudget.Seat[30];
+    private readonly SocketBudget.Usage[] _usages = new SocketBudget.Usage[30];
     private long _now = MonotonicNanos.PerSecond;
 
     [Fact]
@@ -26,16 +26,16 @@ public class SocketBudgetSpec
         AllTransfer();
         AllTransfer();
 
-        Assert.Equal(new Budget(Buffer / _seats.Length, Overflows: 1), ShareOf(_seats.Length - 1, isTransferring: true));
+        Assert.Equal(new Budget(Buffer / _usages.Length, Overflows: 1), ShareOf(_usages.Length - 1, isTransferring: true));
     }
 
     [Fact]
-    public void Some_of_a_crowd_may_send_a_whole_batch_and_the_next_one_when_they_have_finished()
+    public void Some_of_many_senders_may_send_a_whole_batch_and_the_next_one_when_they_have_finished()
     {
         AllTransfer();
         _socket.OnOverflow(_now);
 
-        var shares = Enumerable.Range(0, _seats.Length).Select(sender => ShareOf(sender, isTransferring: true).Bytes).ToArray();
+        var shares = Enumerable.Range(0, _usages.Length).Select(sender => ShareOf(sender, isTransferring: true).Bytes).ToArray();
 
         Assert.Equal([.. Enumerable.Repeat(65_536L, 8), .. Enumerable.Repeat(10_000L, 22)], shares);
         Assert.Equal(10_000, ShareOf(0, isTransferring: false).Bytes);
@@ -43,7 +43,7 @@ public class SocketBudgetSpec
     }
 
     [Fact]
-    public void Senders_that_have_vanished_keep_no_loan()
+    public void Senders_that_have_vanished_keep_no_extra_share()
     {
         _socket.OnOverflow(_now);
         AllTransfer();
@@ -53,14 +53,14 @@ public class SocketBudgetSpec
     }
 
     [Fact]
-    public void A_single_transfer_gets_all_while_the_others_keep_the_share_of_their_crowd()
+    public void A_single_transfer_gets_all_while_the_others_keep_their_share_of_the_peak()
     {
         _socket.OnOverflow(_now);
         AllTransfer();
         _now += 30 * Millisecond;
 
         Assert.InRange(ShareOf(0, isTransferring: true).Bytes, Buffer, 1.01 * Buffer);
-        Assert.InRange(ShareOf(1, isTransferring: false).Bytes * _seats.Length, Buffer, 1.01 * Buffer);
+        Assert.InRange(ShareOf(1, isTransferring: false).Bytes * _usages.Length, Buffer, 1.01 * Buffer);
     }
 
     [Fact]
@@ -85,11 +85,11 @@ public class SocketBudgetSpec
         Assert.Equal(Budget.NoLimit, ShareOf(0, isTransferring: false).Bytes);
     }
 
-    private Budget ShareOf(int sender, bool isTransferring) => _socket.ShareOf(ref _seats[sender], isTransferring, _now);
+    private Budget ShareOf(int sender, bool isTransferring) => _socket.ShareOf(ref _usages[sender], isTransferring, _now);
 
     private void AllTransfer()
     {
-        for (var i = 0; i < _seats.Length; i++)
+        for (var i = 0; i < _usages.Length; i++)
             ShareOf(i, isTransferring: true);
     }
 }

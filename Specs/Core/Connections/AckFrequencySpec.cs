@@ -43,9 +43,9 @@ public class AckFrequencySpec
     }
 
     [Fact]
-    public void The_dialers_patience_delays_the_acknowledgement_until_a_packet_has_none()
+    public void A_requested_delay_holds_the_acknowledgement_until_a_packet_has_none()
     {
-        Arrive(_next++, 16, patience: 8 * MonotonicNanos.PerMillisecond);
+        Arrive(_next++, 16, requestedDelay: 8 * MonotonicNanos.PerMillisecond);
         Assert.Equal(_wired.Now + (8 * _delay), Inbound.NextTimeout);
 
         Arrive(_next++, 16);
@@ -201,9 +201,9 @@ public class AckFrequencySpec
         return _wired.Answers().Count > 0;
     }
 
-    private void Arrive(ulong number, int threshold, long patience = 0)
+    private void Arrive(ulong number, int threshold, long requestedDelay = 0)
     {
-        var writer = new DatagramWriter(_buffer, Inbound.LocalConnectionId, number) { AckThreshold = threshold, AckPatience = patience };
+        var writer = new DatagramWriter(_buffer, Inbound.LocalConnectionId, number) { AckThreshold = threshold, RequestedAckDelay = requestedDelay };
         writer.TryDatagram(1, out _);
         Assert.Equal(Verdict.Ok, Inbound.OnDatagram(new(_buffer.AsSpan(0, writer.Finish()), _wired.Now)));
         while (Inbound.PollMessage(out _))

@@ -15,7 +15,7 @@ public sealed class LateTurnsSpec
             var wired = new Wired();
             var sender = new UnheardSender(wired);
             var owner = new Owner();
-            var dialing = new PeerDialing(new PeerRoute(patience: null, wired.Now), sender);
+            var dialing = new PeerDialing(new PeerRoute(timeouts: null, wired.Now), sender);
             var turn = new PeerTurn(owner, dialing, ProtocolSettings.Default, wired.Now);
             using var scope = owner.Enter();
             long waited = 0;

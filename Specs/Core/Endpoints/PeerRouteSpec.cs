@@ -5,10 +5,10 @@ namespace ActorUdp.Specs.Core.Endpoints;
 
 public sealed class PeerRouteSpec
 {
-    private static readonly Patience _patience = new(Answer: Seconds(15), Gate: Seconds(5), System: Seconds(180));
+    private static readonly PeerTimeouts _timeouts = new(Answer: Seconds(15), Gate: Seconds(5), System: Seconds(180));
     private static readonly RouteFacts _facts = new() { AllowsSecondPath = true };
 
-    private readonly PeerRoute _route = new(_patience, At(0)) { Facts = _facts };
+    private readonly PeerRoute _route = new(_timeouts, At(0)) { Facts = _facts };
 
     [Fact]
     public void A_peer_that_answers_over_UDP_is_not_asked_on_the_second_path()
@@ -45,7 +45,7 @@ public sealed class PeerRouteSpec
 
     [Fact]
     public void Channels_give_UDP_a_whole_second() =>
-        Assert.Equal(At(1), new PeerRoute(patience: null, At(0)) { Facts = _facts }.NextTimeout);
+        Assert.Equal(At(1), new PeerRoute(timeouts: null, At(0)) { Facts = _facts }.NextTimeout);
 
     [Fact]
     public void A_late_turn_that_is_repeated_delays_the_second_path_by_a_head_start_at_most()
@@ -73,7 +73,7 @@ public sealed class PeerRouteSpec
         {
             var random = new Random(seed);
             var wired = new Wired(dialer: new(11, "another cluster", "dialer", ""));
-            var route = new PeerRoute(patience: null, wired.Now) { Facts = _facts };
+            var route = new PeerRoute(timeouts: null, wired.Now) { Facts = _facts };
             wired.Outbound.Open(wired.Now);
             wired.Exchange();
             route.Observe(wired.Outbound, wired.Now);
@@ -117,7 +117,7 @@ public sealed class PeerRouteSpec
     public void A_peer_that_pauses_in_the_handshake_is_asked_over_UDP_again_before_it_changes_its_path()
     {
         var wired = new Wired();
-        var route = new PeerRoute(_patience, wired.Now) { Facts = _facts };
+        var route = new PeerRoute(_timeouts, wired.Now) { Facts = _facts };
         wired.Outbound.Open(wired.Now);
         wired.Outbound.OnDatagram(new(wired.Arrive(wired.Sent().Single())!, wired.Now));
         route.Observe(wired.Outbound, wired.Now);
@@ -161,7 +161,7 @@ public sealed class PeerRouteSpec
     [Fact]
     public void Without_UDP_a_peer_on_the_second_path_needs_no_timer()
     {
-        var route = new PeerRoute(_patience, At(0)) { AllowsUdp = false };
+        var route = new PeerRoute(_timeouts, At(0)) { AllowsUdp = false };
         Assert.Equal(SecondPathUse.Now, route.OnSecondPathFound(At(0.1)));
         route.Observe(responds: true, At(0.2));
 
@@ -219,7 +219,7 @@ public sealed class PeerRouteSpec
     {
         Assert.False(_route.OnTransportMissing(At(1)));
         Assert.True(_route.OnTransportMissing(At(1.3)));
-        Assert.Equal(RouteState.Plain, _route.State);
+        Assert.Equal(RouteState.AkkaRemote, _route.State);
     }
 
     [Fact]
@@ -238,7 +238,7 @@ public sealed class PeerRouteSpec
     }
 
     [Fact]
-    public void A_slow_check_of_the_port_does_not_use_up_the_patience()
+    public void A_slow_check_of_the_port_does_not_use_up_the_timeout()
     {
         RouteFacts slow = new() { CheckTime = Seconds(10) };
         Assert.Equal(RouteWork.None, Poll(slow, At(24.9)));
@@ -246,7 +246,7 @@ public sealed class PeerRouteSpec
     }
 
     [Fact]
-    public void Messages_are_given_up_after_the_patience_and_system_messages_later()
+    public void Messages_are_given_up_after_the_timeout_and_system_messages_later()
     {
         RouteFacts silent = default;
         Assert.Equal(RouteWork.None, Poll(silent, At(14.9)));
@@ -336,7 +336,7 @@ public sealed class PeerRouteSpec
         var random = new Random(35);
         for (var life = 0; life < 5_000; life++)
         {
-            var route = new PeerRoute(_patience, At(0)) { AllowsUdp = random.Next(8) > 0, Facts = _facts };
+            var route = new PeerRoute(_timeouts, At(0)) { AllowsUdp = random.Next(8) > 0, Facts = _facts };
             double now = 0;
             for (var i = 0; i < 30; i++)
             {

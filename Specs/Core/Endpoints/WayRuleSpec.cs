@@ -29,7 +29,7 @@ public sealed class WayRuleSpec
     [InlineData("UdpSilent", "Connection", "Connection", "Outbox")]
     [InlineData("SecondPath", "Connection", "Connection", "Outbox")]
     [InlineData("SecondPathSilent", "Connection", "Connection", "Outbox")]
-    [InlineData("Plain", "Plain", "Outbox", "Outbox")]
+    [InlineData("AkkaRemote", "AkkaRemote", "Outbox", "Outbox")]
     public void A_new_message_follows_the_route(string route, string forAddress, string forConnected, string forOther)
     {
         var state = Enum.Parse<RouteState>(route);

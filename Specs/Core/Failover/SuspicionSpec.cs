@@ -119,7 +119,7 @@ public sealed class SuspicionSpec
     public void Messages_have_a_fixed_format()
     {
         var message = new FailoverMessage.Answer(
-            From: 2, Secret: 3, Suspect: -4, Ballot: 5, (Vote)3, HasSeenRemoval: true, DoubtMilliseconds: 6);
+            From: 2, Secret: 3, Suspect: -4, Round: 5, (Vote)3, HasSeenRemoval: true, DoubtMilliseconds: 6);
         var bytes = Convert.FromHexString(
             "0483" + "02000000" + "0300000000000000" + "FCFFFFFF" + "05000000" + "06".PadRight(32, '0'));
 
@@ -131,7 +131,7 @@ public sealed class SuspicionSpec
     [Fact]
     public void A_list_has_whole_messages_after_its_header()
     {
-        var question = new FailoverMessage.Question(From: 2, Secret: 3, Suspect: 4, Ballot: 5, HasProof: true);
+        var question = new FailoverMessage.Question(From: 2, Secret: 3, Suspect: 4, Round: 5, HasProof: true);
         var answer = new FailoverMessage.Answer(2, 6, 7, 8, Vote.Refused, HasSeenRemoval: false, DoubtMilliseconds: 9);
         var header = Convert.FromHexString("0600" + "02000000" + new string('0', 24) + "02000000" + new string('0', 32));
         byte[] bytes = [.. header, .. question.ToBytes(), .. answer.ToBytes()];
@@ -144,7 +144,7 @@ public sealed class SuspicionSpec
     [Fact]
     public void A_list_only_has_a_limited_number_of_its_senders_questions_and_answers()
     {
-        var question = new FailoverMessage.Question(From: 2, Secret: 3, Suspect: 4, Ballot: 5, HasProof: true);
+        var question = new FailoverMessage.Question(From: 2, Secret: 3, Suspect: 4, Round: 5, HasProof: true);
 
         Assert.NotNull(Read([.. Enumerable.Repeat(question, FailoverMessage.MaximumEntries)]));
         Assert.Null(Read([.. Enumerable.Repeat(question, FailoverMessage.MaximumEntries + 1)]));

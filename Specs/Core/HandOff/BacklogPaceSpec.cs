@@ -17,7 +17,7 @@ public sealed class BacklogPaceSpec
         Assert.Equal(2_000, NeededAfter(2_000, at => at is >= 100 and < 1_500 ? default : new(at / 50, IsRunning: true, Queued: 40)));
 
     [Fact]
-    public void The_slowest_actor_of_a_family_counts() =>
+    public void The_slowest_actor_of_a_tree_counts() =>
         Assert.Equal(1_500, NeededAfter(1_000, at => new(at / 10, Queued: 20), at => new(at / 500, Queued: 3)));
 
     [Fact]
@@ -32,8 +32,8 @@ public sealed class BacklogPaceSpec
     private static long NeededAfter(int end, Func<int, ActorLoad> singleton, Func<int, ActorLoad>? child = null)
     {
         var (at, needed) = (0, 0L);
-        var families = new Families<bool>(isChild => isChild || child is null ? [] : [true], isChild => (isChild ? child! : singleton)(at));
-        var pace = new BacklogPace<bool>(families);
+        var trees = new ActorTrees<bool>(isChild => isChild || child is null ? [] : [true], isChild => (isChild ? child! : singleton)(at));
+        var pace = new BacklogPace<bool>(trees);
         for (; at <= end; at += 10)
             needed = pace.TimeNeeded([false], at * MonotonicNanos.PerMillisecond);
         return needed / MonotonicNanos.PerMillisecond;

@@ -16,7 +16,7 @@ internal sealed class FakeLeavingNode : ILeavingNode<string>, IOwnMember
     public bool AreAllReachable { get; set; } = true;
     public bool IsStuck { get; set; }
     public bool IsExitSeen { get; set; } = true;
-    public bool HasHurried { get; set; } = true;
+    public bool HasSpedUpGossip { get; set; } = true;
     public AkkasLeaveTimes Times => new(Regions: 9 * Second, Singletons: 9 * Second, Exit: 3 * Second, Removal: 4 * Second);
 
     public bool AwaitsRoles { get; set; }

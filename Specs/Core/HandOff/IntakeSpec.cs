@@ -34,7 +34,7 @@ public sealed class IntakeSpec
         Assert.Equal((orders, orders), Pausing(orders, write, child));
 
     [Fact]
-    public void It_does_not_pause_for_the_few_requests_of_a_steady_stream() =>
+    public void It_does_not_pause_for_the_few_requests_of_steady_traffic() =>
         Assert.Equal((3, 3), Pausing(orders: 3, write: 20, child: 400));
 
     /// <summary>The entity starts a child for each order that it has stored, and does what its intake says.</summary>

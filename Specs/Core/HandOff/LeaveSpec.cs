@@ -28,8 +28,8 @@ public sealed class LeaveSpec
     }
 
     [Theory]
-    [InlineData("entity", (int)WorkOffEntities)]
-    [InlineData("singleton", (int)WorkOffSingletons)]
+    [InlineData("entity", (int)AwaitEntityBacklogs)]
+    [InlineData("singleton", (int)AwaitSingletonBacklogs)]
     public void The_long_waits_are_further_steps(string busy, int step)
     {
         _load = actor => actor == busy && _now < 4_000 ? new(_now / 100, Queued: 40 - (_now / 100)) : default;
@@ -63,7 +63,7 @@ public sealed class LeaveSpec
     [InlineData(3_000, false, false)]
     [InlineData(3_000, true, true)]
     [InlineData(5_000, false, true)]
-    public void Gossip_only_hurries_if_others_leave_or_Akkas_phase_could_time_out(int exitsAt, bool othersLeave, bool hurries)
+    public void Gossip_only_speeds_up_if_others_leave_or_Akkas_phase_could_time_out(int exitsAt, bool othersLeave, bool speedsUp)
     {
         var waits = Waits(() =>
         {
@@ -72,16 +72,16 @@ public sealed class LeaveSpec
         });
 
         Assert.Equal((BecomeExiting, exitsAt), waits[0]);
-        Assert.Equal(hurries, _node.Actions.Contains("gossip"));
+        Assert.Equal(speedsUp, _node.Actions.Contains("gossip"));
     }
 
     [Fact]
-    public void The_replicator_of_remembered_entities_only_lingers_without_running_actors()
+    public void The_replicator_of_remembered_entities_is_only_kept_without_running_actors()
     {
         _node.SharesReplicator = true;
         _node.RemembersEntities = true;
 
-        Assert.Equal([(AwaitSeen, 100), (Linger, 4_000)], Waits());
+        Assert.Equal([(AwaitSeen, 100), (KeepReplicator, 4_000)], Waits());
         Assert.Equal([(AwaitSeen, 100)], Waits(() => _node.HostsActors = true));
     }
 
@@ -89,14 +89,14 @@ public sealed class LeaveSpec
     [InlineData(500, 590)]
     [InlineData(7_000, 7_090)]
     [InlineData(20_000, 10_000)]
-    public void It_lingers_until_all_members_have_seen_its_removal(int seenAfter, int lingers)
+    public void It_keeps_the_replicator_until_all_members_have_seen_its_removal(int seenAfter, int keptFor)
     {
         _node.SharesReplicator = true;
         _node.RemembersEntities = true;
 
         var waits = Waits(() => _node.RemovalNews = _now < 100 + seenAfter ? RemovalNews.Owed : RemovalNews.Seen);
 
-        Assert.Equal([(AwaitSeen, 100), (Linger, lingers)], waits);
+        Assert.Equal([(AwaitSeen, 100), (KeepReplicator, keptFor)], waits);
     }
 
     [Theory]
@@ -177,7 +177,7 @@ public sealed class LeaveSpec
     private (LeaveStep Step, int Time)[] Waits(Action? change = null, bool waitsLong = false, int grace = 30_000)
     {
         var leave = new Leave<string>(_node, _node, new(grace * Millisecond), () => new(_ => [], _load), waitsLong);
-        (LeaveStep, int)[] phases = [(AskWhoStays, grace), (AwaitOlder, grace), (BecomeExiting, 8_000), (Linger, grace)];
+        (LeaveStep, int)[] phases = [(AskWhoStays, grace), (AwaitOlder, grace), (BecomeExiting, 8_000), (KeepReplicator, grace)];
         List<LeaveStep> steps = [];
         _now = 0;
         change?.Invoke();

@@ -12,7 +12,7 @@ namespace ActorUdp.Specs.Core.Lanes;
 public class GatheringSpec
 {
     private const ulong Connection = 0x0102_0304_0506_0708;
-    private const int TrainSize = 2 * Datagram.MaximumSize;
+    private const int BatchSize = 2 * Datagram.MaximumSize;
 
     [Fact]
     [Trait("Category", "Slow")]
@@ -71,14 +71,14 @@ public class GatheringSpec
             messages[i] = Message(random, random.Next(3) == 0 ? random.Next(200_000) : random.Next(3_000));
         LaneSender withCopies = Sender(messages), withReferences = Sender(messages);
         var parts = new DatagramParts();
-        byte[] expected = new byte[TrainSize], actual = new byte[TrainSize];
+        byte[] expected = new byte[BatchSize], actual = new byte[BatchSize];
         var starts = new List<int> { 0 };
         int at = 0, length;
         ulong number = 1;
         do
         {
             var size = random.Next(2) == 0 ? Datagram.MaximumSize : random.Next(1_200, Datagram.MaximumSize);
-            if (at + size > TrainSize || random.Next(3) == 0)
+            if (at + size > BatchSize || random.Next(3) == 0)
             {
                 // Copy the last datagrams first, as for a partially sent batch, then the rest.
                 parts.CopyTo(actual, starts[random.Next(starts.Count)]);

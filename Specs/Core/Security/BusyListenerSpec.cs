@@ -15,7 +15,7 @@ public class BusyListenerSpec
 
     public BusyListenerSpec()
     {
-        _route = new(patience: null, _wired.Now) { Facts = new() { AllowsSecondPath = true } };
+        _route = new(timeouts: null, _wired.Now) { Facts = new() { AllowsSecondPath = true } };
         _wired.Outbound.Open(_wired.Now);
     }
 

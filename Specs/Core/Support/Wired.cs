@@ -99,7 +99,7 @@ internal sealed class Wired
             Pass(_settings.MaximumAckDelay);
 
             // The listener may be delaying an acknowledgement.
-            if (sent is [] && Inbound?.NextTimeout is { } due && due.Value - Now.Value is > 0 and <= PatienceRule.Usual)
+            if (sent is [] && Inbound?.NextTimeout is { } due && due.Value - Now.Value is > 0 and <= AckDelayRule.Usual)
                 Now = due;
             var answers = HandshakeAnswers();
             answers.AddRange(Inbound is null ? [] : Answers());

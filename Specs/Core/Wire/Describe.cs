@@ -14,7 +14,7 @@ internal static class Describe
             return [verdict.ToString()];
         var first = $"{(isSealed ? PacketType.Sealed : header.Type)} connection={header.ConnectionId:x16} number={header.PacketNumber}"
             + (header.AckThreshold == AckThreshold.Minimum ? "" : $" threshold={header.AckThreshold}")
-            + (header.AckPatience == 0 ? "" : $" patience={header.AckPatience / 1_000_000}ms");
+            + (header.RequestedAckDelay == 0 ? "" : $" patience={header.RequestedAckDelay / 1_000_000}ms");
         var rest = header.Type switch
         {
             PacketType.Hello => Hello(body),

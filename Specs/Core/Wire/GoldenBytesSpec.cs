@@ -54,7 +54,7 @@ public class GoldenBytesSpec
         ["packet-data"] = () => Frames.Data(ListenerId, 70000,
             (ref w) => Frames.Stream(ref w, LaneIds.Control, 0, "\u0005Hello"u8),
             (ref w) => w.TryPing()),
-        ["packet-data-patience"] = () => Frames.Data(ListenerId, 70000, (ref w) => (w.AckPatience = 8_000_000) > 0, (ref w) => w.TryPing()),
+        ["packet-data-patience"] = () => Frames.Data(ListenerId, 70000, (ref w) => (w.RequestedAckDelay = 8_000_000) > 0, (ref w) => w.TryPing()),
         ["packet-data-threshold"] = () => Frames.Data(ListenerId, 70000, (ref w) => (w.AckThreshold = 16) > 0, (ref w) => w.TryPing()),
         ["packet-data-ack"] = () => Frames.Data(DialerId, 3,
             (ref w) => w.TryAck(12, [new AckRange(0, 5)]),

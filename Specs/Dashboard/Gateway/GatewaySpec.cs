@@ -11,7 +11,7 @@ namespace ActorUdp.Specs.Dashboard.Gateway;
 /// <summary>Programs that can only use HTTP exchange messages with a node.</summary>
 public sealed class GatewaySpec
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(60);
 
     [Fact]
     public async Task Client_and_server_exchange_messages_over_the_connection_of_the_client()
@@ -26,9 +26,9 @@ public sealed class GatewaySpec
         Count(client);
         Send(client, node.Address, 1);
 
-        Assert.Equal(node.Address, await last.Task.WaitAsync(_patience));
+        Assert.Equal(node.Address, await last.Task.WaitAsync(_timeLimit));
         Assert.All([node.Udp, client], udp => Assert.True(Assert.Single(udp.Peers()).UsesTcp));
-        Assert.All([node.Udp, client], udp => Assert.True(Assert.Single(udp.Core.Inbound).Path.Socket is StreamSocket { IsWebSocket: true }));
+        Assert.All([node.Udp, client], udp => Assert.True(Assert.Single(udp.Core.Inbound).Path.Socket is TcpDatagramSocket { IsWebSocket: true }));
 
         void Count(UdpTransport udp) => udp.Register("count", (in ReceivedPayload message) =>
         {
@@ -117,7 +117,7 @@ public sealed class GatewaySpec
         var subscribed = new TaskCompletionSource<PeerChannel>(TaskCreationOptions.RunContinuationsAsynchronously);
         node.Udp.Register("subscribe", (in ReceivedPayload message) => subscribed.TrySetResult(message.ReplyTo!));
         client.Open(node.Address, ChannelKind.Ordinary, "subscribe", replyTo: "news").TrySend("");
-        var news = await subscribed.Task.WaitAsync(_patience);
+        var news = await subscribed.Task.WaitAsync(_timeLimit);
         for (var i = 0; i < Count; i++)
             Assert.Equal(SendResult.Accepted, news.TrySend(new byte[1_000]));
 

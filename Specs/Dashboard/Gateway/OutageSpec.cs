@@ -5,7 +5,7 @@ namespace ActorUdp.Specs.Dashboard.Gateway;
 /// <summary>The connection of a client breaks, and a new one follows. Nothing is lost, repeated or reordered.</summary>
 public sealed class OutageSpec
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(60);
 
     [Fact]
     [Trait("Category", "Slow")]
@@ -64,7 +64,7 @@ public sealed class OutageSpec
             await Eventually.Holds(() => sending.IsCompleted || node.Udp.Counters.BytesReceived > least, () => "The stream has stopped.");
             relay.Cut();
         }
-        var result = await sending.WaitAsync(_patience);
+        var result = await sending.WaitAsync(_timeLimit);
         Assert.Equal((StreamStatus.Stored, ""), (result.Status, result.Text));
         var expected = new byte[Length];
         await new GeneratedContent(Length).ReadExactlyAsync(expected);

@@ -11,7 +11,7 @@ namespace ActorUdp.Specs.Dashboard.Gateway;
 /// <summary>Refused connections, and the reasons that both ends report.</summary>
 public sealed class RefusalSpec
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(60);
 
     [Fact]
     [Trait("Category", "Slow")]
@@ -162,7 +162,7 @@ public sealed class RefusalSpec
 
         await socket.SendAsync(System.Text.Encoding.ASCII.GetBytes(text), WebSocketMessageType.Binary, true, default);
 
-        var end = await socket.ReceiveAsync(new byte[1], default).WaitAsync(_patience);
+        var end = await socket.ReceiveAsync(new byte[1], default).WaitAsync(_timeLimit);
         Assert.Equal(WebSocketMessageType.Close, end.MessageType);
     }
 
@@ -178,7 +178,7 @@ public sealed class RefusalSpec
 
     internal static async Task<string> WhyUnavailable(UdpTransport client, PeerAddress address)
     {
-        var why = await Assert.ThrowsAsync<PeerUnavailableException>(() => client.ConnectAsync(address).WaitAsync(_patience));
+        var why = await Assert.ThrowsAsync<PeerUnavailableException>(() => client.ConnectAsync(address).WaitAsync(_timeLimit));
         Assert.Equal(UnavailableReason.Refused, why.Reason);
         return why.Message;
     }

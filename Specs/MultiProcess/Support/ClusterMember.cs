@@ -16,7 +16,7 @@ internal sealed class ClusterMember(string name, bool hasRelay) : IDisposable
 
     // On a busy machine, processes pause for longer than the demo accepts, and would down each other.
     public Member Node => field ??= new(
-        name, DemoHost.Options(heartbeatPause: 8, Settings()) with { Port = _listen.Port, Limit = ControlledNode.Patience });
+        name, DemoHost.Options(heartbeatPause: 8, Settings()) with { Port = _listen.Port, Limit = ControlledNode.TimeLimit });
 
     /// <summary>Waits until all of them see all of them as up.</summary>
     public static Task AllUp(ClusterMember[] all) => Member.AllSeeAsync(all.Select(m => m.Node), all.Select(m => m.Node));

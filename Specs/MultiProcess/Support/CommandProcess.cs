@@ -7,7 +7,7 @@ namespace ActorUdp.Specs.MultiProcess.Support;
 /// <summary>A process of the command <c>actorudp</c>. Its events are the lines of stderr. Disposing ends it.</summary>
 internal sealed partial class CommandProcess : NodeProcess, IAsyncDisposable
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+    public static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(120);
 
     private readonly MemoryStream _output;
 
@@ -29,7 +29,7 @@ internal sealed partial class CommandProcess : NodeProcess, IAsyncDisposable
     }
 
     /// <summary>Waits for a line on standard error, which may also be an earlier one.</summary>
-    public Task<string> Line(Func<string, bool> wanted) => LineAsync(wanted, Patience);
+    public Task<string> Line(Func<string, bool> wanted) => LineAsync(wanted, TimeLimit);
 
     /// <summary>Writes to standard input. Does nothing if the process has ended: the spec checks its exit code.</summary>
     public async Task Write(byte[] bytes) => await Task.Run(async () =>
@@ -41,7 +41,7 @@ internal sealed partial class CommandProcess : NodeProcess, IAsyncDisposable
     public void CloseInput() => Input.Close();
 
     public async Task<(int ExitCode, byte[] Output)> End(TimeSpan? limit = null) =>
-        (await WaitForExitAsync(limit ?? Patience), _output.ToArray());
+        (await WaitForExitAsync(limit ?? TimeLimit), _output.ToArray());
 
     /// <summary>Ends the process as Ctrl-C does.</summary>
     public Task<(int ExitCode, byte[] Output)> Stop()

@@ -11,7 +11,7 @@ namespace ActorUdp.Specs.MultiProcess.Support;
 internal sealed class ControlledNode : IAsyncDisposable
 {
     /// <summary>Much longer than any step takes, also on a busy machine.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    public static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(90);
 
     public static readonly IdleProcesses Idle = new();
 
@@ -93,7 +93,7 @@ internal sealed class ControlledNode : IAsyncDisposable
     /// <summary>Waits until the peers have acknowledged all messages.</summary>
     public async Task Flush()
     {
-        var flushed = await Ask("flush", 2 * Patience, ("seconds", Patience.TotalSeconds));
+        var flushed = await Ask("flush", 2 * TimeLimit, ("seconds", TimeLimit.TotalSeconds));
         Assert.True((bool)flushed["all"]!, $"{_name} did not deliver all messages");
     }
 
@@ -101,11 +101,11 @@ internal sealed class ControlledNode : IAsyncDisposable
     public Task Received(long total) => Eventually.Holds(
         () => Ledger.Messages >= total, () => $"{_name} has received {Ledger.Messages} messages instead of {total}: {_process.Errors}");
 
-    public async Task<NodeReport> Report() => new(await Ask("report", Patience));
+    public async Task<NodeReport> Report() => new(await Ask("report", TimeLimit));
 
     /// <summary>Sends a file to a peer.</summary>
     /// <returns>The result, as <c>actorudp send --json</c> prints it.</returns>
-    public Task<JsonObject> Stream(string peer, string file) => Ask("stream", Patience, ("peer", peer), ("file", file));
+    public Task<JsonObject> Stream(string peer, string file) => Ask("stream", TimeLimit, ("peer", peer), ("file", file));
 
     /// <summary>Makes endpoint actors fail.</summary>
     /// <param name="actor">The name, in which * stands for any characters.</param>
@@ -135,7 +135,7 @@ internal sealed class ControlledNode : IAsyncDisposable
     /// <param name="name">Its name.</param>
     /// <param name="mark">Ignores events before this <see cref="Mark"/>.</param>
     public Task<ProcessEvent> Event(string name, int mark = 0) =>
-        _process.WaitAsync(mark, e => IsMine(e, name), Patience, $"has reported {name}", CancellationToken.None);
+        _process.WaitAsync(mark, e => IsMine(e, name), TimeLimit, $"has reported {name}", CancellationToken.None);
 
     /// <summary>Returns the <see cref="Mark"/> after an event.</summary>
     public int MarkAfter(ProcessEvent happened) => _process.MarkAfter(happened);
@@ -164,7 +164,7 @@ internal sealed class ControlledNode : IAsyncDisposable
         {
             if (_isReusable && !_isPaused && !_process.HasEnded)
             {
-                await Ask("end", Patience);
+                await Ask("end", TimeLimit);
                 Idle.Enqueue(_process);
                 isIdle = true;
             }
@@ -192,7 +192,7 @@ internal sealed class ControlledNode : IAsyncDisposable
             var started = new List<ControlledNode>();
             foreach (var options in nodes)
             {
-                var result = await process.AskAsync("start", Patience, CancellationToken.None, ("options", JsonSerializer.SerializeToNode(options)!));
+                var result = await process.AskAsync("start", TimeLimit, CancellationToken.None, ("options", JsonSerializer.SerializeToNode(options)!));
                 started.Add(new ControlledNode(process, (string)result["address"]!, options, isReusable));
             }
             return [.. started];
@@ -227,13 +227,13 @@ internal sealed class ControlledNode : IAsyncDisposable
     {
         /// <summary>Waits until all are accepted.</summary>
         /// <returns>How many messages were accepted for each peer.</returns>
-        public async Task<int> End(TimeSpan? patience = null) => (int)(await Task.WhenAll(sent).WaitAsync(patience ?? Patience))[0]["accepted"]!;
+        public async Task<int> End(TimeSpan? timeLimit = null) => (int)(await Task.WhenAll(sent).WaitAsync(timeLimit ?? TimeLimit))[0]["accepted"]!;
 
         /// <summary>Ends all messages of the node.</summary>
         /// <inheritdoc cref="End"/>
         public async Task<int> Stop()
         {
-            await node.Ask("stop", Patience);
+            await node.Ask("stop", TimeLimit);
             return await End();
         }
     }

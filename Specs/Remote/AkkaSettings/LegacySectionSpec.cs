@@ -31,7 +31,7 @@ public sealed class LegacySectionSpec(Certificates certificates) : SettingsSpec,
         Assert.Equal("127.0.0.1", node.Address.Host);
         Assert.Equal($"127.0.0.1:{node.Address.Port}", $"{remoting.Local.Core.Listener.LocalEndPoint}");
         Assert.Equal(100 << 20, remoting.Local.Services.Settings.MaximumMessageSize);
-        Assert.Equal(MonotonicNanos.ToNanos(TimeSpan.FromSeconds(77)), remoting.Local.Patience.Answer);
+        Assert.Equal(MonotonicNanos.ToNanos(TimeSpan.FromSeconds(77)), remoting.Local.Timeouts.Answer);
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class LongDurationsSpec
     // Such a node always has ActorUdp's own TCP transport.
     private const string WithSecret = "tcp with a secret";
 
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(30);
 
     // Just above 2^31 ms, 2^32 ms, 2^62 ns and 2^63 ns, and far above.
     private static readonly int[] _days = [25, 50, 53_400, 106_800, 1_000_000];
@@ -80,8 +80,8 @@ public sealed class LongDurationsSpec
 
         var local = NodeWiring.Of(node.System)!.Local;
         var year = (long)TimeSpan.FromDays(365).TotalNanoseconds;
-        Assert.InRange(local.Patience.Answer, year, long.MaxValue / 16);
-        Assert.InRange(local.Patience.System, year, long.MaxValue / 16);
+        Assert.InRange(local.Timeouts.Answer, year, long.MaxValue / 16);
+        Assert.InRange(local.Timeouts.System, year, long.MaxValue / 16);
         Assert.InRange(local.Tcp.Timeout, TimeSpan.FromDays(1), TimeSpan.FromMilliseconds(int.MaxValue));
     }
 
@@ -102,7 +102,7 @@ public sealed class LongDurationsSpec
         var settings = string.Join('\n', [.. durations, own, "akka.cluster.retry-unsuccessful-join-after = 1 h"]);
         try
         {
-            await JoinTalkAndLeave(path == DotNetty ? Remoting.DotNetty : Remoting.Udp, settings).WaitAsync(_patience);
+            await JoinTalkAndLeave(path == DotNetty ? Remoting.DotNetty : Remoting.Udp, settings).WaitAsync(_timeLimit);
         }
         catch (Exception e)
         {
@@ -123,7 +123,7 @@ public sealed class LongDurationsSpec
         var watcher = leaver.Probe();
         await watcher.WatchAsync(echo);
         stayer.System.Stop(local);
-        await watcher.ExpectTerminatedAsync(echo, _patience);
+        await watcher.ExpectTerminatedAsync(echo, _timeLimit);
 
         var errors = new Errors();
         leaver.System.EventStream.Subscribe(errors, typeof(LogEvent));

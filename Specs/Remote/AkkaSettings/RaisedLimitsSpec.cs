@@ -74,7 +74,7 @@ public sealed class RaisedLimitsSpec : SettingsSpec
 
         ActorAt(a, b, probe).Tell(new byte[65 << 20]);
 
-        Assert.Equal(65 << 20, (await probe.ExpectMsgAsync<byte[]>(Patience)).Length);
+        Assert.Equal(65 << 20, (await probe.ExpectMsgAsync<byte[]>(TimeLimit)).Length);
     }
 
     private static Config Resolve(string settings) => TransportSections.Resolve(ConfigurationFactory.ParseString(settings)

@@ -45,7 +45,7 @@ public sealed class WrittenBackSettingsSpec
     }
 
     [Fact]
-    public async Task A_node_starts_with_a_copy_of_the_reference_and_keeps_its_patience()
+    public async Task A_node_starts_with_a_copy_of_the_reference_and_keeps_its_timeouts()
     {
         var config = ConfigurationFactory.ParseString($"""
             akka.actor.provider = "{typeof(UdpRemoteActorRefProvider).AssemblyQualifiedName}"
@@ -59,7 +59,7 @@ public sealed class WrittenBackSettingsSpec
         await system.Terminate();
 
         Assert.Equal((TimeSpan.FromMinutes(2), 16), (settings.GiveUpTimeout, settings.OrdinaryLanes));
-        Assert.Equal(15 * MonotonicNanos.PerSecond, RemoteDefaults.PatienceOf(config, remoting, new(system.Settings.Config)).Answer);
+        Assert.Equal(15 * MonotonicNanos.PerSecond, RemoteDefaults.TimeoutsOf(config, remoting, new(system.Settings.Config)).Answer);
     }
 
     [Fact]
@@ -71,11 +71,11 @@ public sealed class WrittenBackSettingsSpec
     }
 
     [Fact]
-    public void A_copy_of_the_reference_lets_the_patience_rise_with_that_of_Akka()
+    public void A_copy_of_the_reference_lets_the_timeouts_rise_with_those_of_Akka()
     {
-        Config patient = "akka.remote.initial-system-message-delivery-timeout = 10 m";
+        Config longTimeouts = "akka.remote.initial-system-message-delivery-timeout = 10 m";
 
-        var settings = new RaisedLimits(patient.WithFallback(UdpSettings.DefaultConfig())).Apply(RemoteDefaults.Settings);
+        var settings = new RaisedLimits(longTimeouts.WithFallback(UdpSettings.DefaultConfig())).Apply(RemoteDefaults.Settings);
 
         Assert.Equal(TimeSpan.FromMinutes(10), settings.GiveUpTimeout);
     }

@@ -44,7 +44,7 @@ internal sealed partial class FileGraph
     [
         .. File.ReadLines(file)
             .Where(line => !line.TrimStart().StartsWith("//", StringComparison.Ordinal))
-            .Select(line => PlainText().Replace(line, "")),
+            .Select(line => UnescapedText().Replace(line, "")),
     ];
 
     // A file's own member may have the name of an unrelated type, as "string Recipient" has.
@@ -62,7 +62,7 @@ internal sealed partial class FileGraph
     private static partial Regex Member();
 
     [GeneratedRegex("\"[^\"{]*\"")]
-    private static partial Regex PlainText();
+    private static partial Regex UnescapedText();
 
     private HashSet<string> ReachedFrom(string file)
     {

@@ -27,7 +27,7 @@ public abstract class SeedNodesSpec : SecretsSpec, IAsyncLifetime
 
     private protected static async Task<RemoteNode> Found(RemoteNode node)
     {
-        await Cluster.Get(node.System).JoinAsync(node.Address).WaitAsync(Patience);
+        await Cluster.Get(node.System).JoinAsync(node.Address).WaitAsync(TimeLimit);
         return node;
     }
 

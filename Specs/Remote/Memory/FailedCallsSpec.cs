@@ -59,7 +59,7 @@ public sealed class FailedCallsSpec : HeapNodesSpec
         Assert.Equal(MessageDropReason.ReceiverFailed, Assert.Single(dropped).Reason);
         await a.Reaches(b);
         store.Tell("later");
-        await probe.ExpectMsgAsync("later", Patience);
+        await probe.ExpectMsgAsync("later", TimeLimit);
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class FailedCallsSpec : HeapNodesSpec
         await Eventually.Holds(() => link.Connection != before && !undelivered.IsEmpty, () => "The connection remains.");
         store.Tell("later");
         firewall.IsClosed = false;
-        await probe.ExpectMsgAsync("later", Patience);
+        await probe.ExpectMsgAsync("later", TimeLimit);
     }
 
     /// <summary>
@@ -98,7 +98,7 @@ public sealed class FailedCallsSpec : HeapNodesSpec
                 var before = reported;
                 reported = Interlocked.Read(ref _reported);
                 if (reported != before)
-                    questions.Add(store.Ask("ping", Patience));
+                    questions.Add(store.Ask("ping", TimeLimit));
                 return questions.Exists(question => question.IsCompletedSuccessfully);
             },
             () => $"{store} gets no more messages.");
@@ -223,10 +223,10 @@ public sealed class FailedCallsSpec : HeapNodesSpec
 
     private sealed class Socket(IDatagramSocket inner, Fault fault) : FaultySocket(inner)
     {
-        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+        public override SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
         {
             fault.Call();
-            return base.SendTrain(train, segment, to, out sent);
+            return base.SendBatch(batch, segment, to, out sent);
         }
     }
 

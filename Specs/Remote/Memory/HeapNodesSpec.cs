@@ -19,7 +19,7 @@ public abstract class HeapNodesSpec : IAsyncLifetime
 
         """;
 
-    private protected static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private protected static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(60);
 
     private readonly List<RemoteNode> _nodes = [];
 

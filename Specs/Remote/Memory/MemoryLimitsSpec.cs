@@ -39,7 +39,7 @@ public sealed class MemoryLimitsSpec : HeapNodesSpec
             a.System.ActorSelection($"{b.Address}/system/archive").Tell(Histogram.Of(number));
 
         for (var number = 0; number < Messages; number++)
-            Assert.Equal(number, (await probe.ExpectMsgAsync<Histogram>(Patience)).Number);
+            Assert.Equal(number, (await probe.ExpectMsgAsync<Histogram>(TimeLimit)).Number);
     }
 
     [Fact]
@@ -101,7 +101,7 @@ public sealed class MemoryLimitsSpec : HeapNodesSpec
 
         a.Provider.ResolveActorRef($"{healthy.Address}/system/store").Tell(new byte[Heap / 4]);
 
-        await probe.ExpectMsgAsync<byte[]>(Patience);
+        await probe.ExpectMsgAsync<byte[]>(TimeLimit);
         await Eventually.Holds(() => deadLetters.Count > refused, () => "The silent node has given up nothing.");
         Assert.All(deadLetters, letter => Assert.Equal(silent.Address, letter.Recipient.Path.Address));
     }
@@ -122,7 +122,7 @@ public sealed class MemoryLimitsSpec : HeapNodesSpec
         Array.ForEach(stores, store => store.Tell(new byte[Heap / 4]));
 
         foreach (var probe in probes)
-            Assert.Equal(Heap / 4, (await probe.ExpectMsgAsync<byte[]>(Patience)).Length);
+            Assert.Equal(Heap / 4, (await probe.ExpectMsgAsync<byte[]>(TimeLimit)).Length);
         await Warns(warnings, "or a quarter of its memory");
 
         // For a moment, a complete message counts twice.
@@ -144,7 +144,7 @@ public sealed class MemoryLimitsSpec : HeapNodesSpec
         firewall.IsClosed = false;
 
         for (var i = 0; i < Messages; i++)
-            await probe.ExpectMsgAsync<byte[]>(Patience);
+            await probe.ExpectMsgAsync<byte[]>(TimeLimit);
         await Eventually.Holds(() => BudgetOf(a).Sending is { Shared.Repeated: 0, Waiting: 0 }, () => "The array still counts.");
     }
 

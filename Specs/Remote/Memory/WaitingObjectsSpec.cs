@@ -116,8 +116,8 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
         store.Tell("second");
         firewall.IsClosed = false;
 
-        await probe.ExpectMsgAsync("first", Patience);
-        await probe.ExpectMsgAsync("second", Patience);
+        await probe.ExpectMsgAsync("first", TimeLimit);
+        await probe.ExpectMsgAsync("second", TimeLimit);
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
         BudgetOf(_sender).Sending.Lent = 0;
         _firewall.IsClosed = false;
 
-        await probe.FishForMessageAsync(message => message is "last", Patience);
+        await probe.FishForMessageAsync(message => message is "last", TimeLimit);
     }
 
     [Fact]
@@ -154,7 +154,7 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
     {
         for (var number = 0; number < count; number++)
         {
-            var message = await probe.ExpectMsgAsync<object>(Patience);
+            var message = await probe.ExpectMsgAsync<object>(TimeLimit);
             Assert.Equal(number, message is Page page ? page.Number : BitConverter.ToInt32((byte[])message));
         }
     }

@@ -30,7 +30,7 @@ public sealed class ChosenTcpSpec : TwoPathsSpec
         await log.FishForMessageAsync(line => $"{line}".Contains(words, StringComparison.Ordinal), TimeSpan.FromMinutes(2));
         await transfer.Stop();
 
-        Assert.InRange(NodeWiring.Of(a.System)!.Links.Socket.Carriers.Carried, 10 * Transfer.MessageSize, long.MaxValue);
+        Assert.InRange(NodeWiring.Of(a.System)!.Links.Socket.Connections.Carried, 10 * Transfer.MessageSize, long.MaxValue);
     }
 
     [Fact]
@@ -65,12 +65,12 @@ public sealed class ChosenTcpSpec : TwoPathsSpec
             await HavePath(a, b, RemotePath.Udp);
         }
         var transfer = new Transfer(a.System, b.System);
-        var carriers = NodeWiring.Of(a.System)!.Links.Socket.Carriers;
+        var connections = NodeWiring.Of(a.System)!.Links.Socket.Connections;
 
         for (var breaks = 0; breaks < 2; breaks++)
         {
             await IsCarriedByTcp(a.System, transfer);
-            ((TrainConnection)carriers.Find(b.Address)!).Disassociate("the spec breaks it", a.System.Log);
+            ((BatchConnection)connections.Find(b.Address)!).Disassociate("the spec breaks it", a.System.Log);
         }
         await IsCarriedByTcp(a.System, transfer);
         await transfer.Stop();
@@ -103,7 +103,7 @@ public sealed class ChosenTcpSpec : TwoPathsSpec
 
     [Fact]
     [Trait("Category", "Slow")]
-    public async Task A_node_that_only_allows_UDP_gets_no_train()
+    public async Task A_node_that_only_allows_UDP_gets_no_batch()
     {
         RemoteNode a = Start("a", Ethernet, firewall: _limited), b = Start("b", "actor-udp.path = udp");
         var transfer = new Transfer(a.System, b.System, burst: 5);
@@ -133,9 +133,9 @@ public sealed class ChosenTcpSpec : TwoPathsSpec
     /// <summary>Waits until TCP carries a part of the transfer, although UDP works.</summary>
     internal static async Task IsCarriedByTcp(ActorSystem sender, Transfer transfer)
     {
-        var carriers = NodeWiring.Of(sender)!.Links.Socket.Carriers;
-        var wanted = carriers.Carried + (50 * Transfer.MessageSize);
-        await Eventually.Holds(() => carriers.Carried > wanted && LinkOf(sender).HasChosenTcp, () => $"{LinkOf(sender).Rates}");
+        var connections = NodeWiring.Of(sender)!.Links.Socket.Connections;
+        var wanted = connections.Carried + (50 * Transfer.MessageSize);
+        await Eventually.Holds(() => connections.Carried > wanted && LinkOf(sender).HasChosenTcp, () => $"{LinkOf(sender).Rates}");
         await transfer.Flows();
     }
 

@@ -6,7 +6,7 @@ namespace ActorUdp.Specs.Remote.Paths;
 /// <summary>A node without an address only listens on loopback, and still gets the replies of other machines.</summary>
 public sealed class ConfinedClientSpec : NodesSpec
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(60);
 
     // The client seems to run on a machine whose ports can't be reached.
     private readonly Firewall _otherMachine = new() { Nat = IPAddress.Parse("192.0.2.1") };
@@ -36,6 +36,6 @@ public sealed class ConfinedClientSpec : NodesSpec
 
         client.Open(server.LocalAddress, ChannelKind.Ordinary, "double", replyTo: "result").TrySend([21]);
 
-        Assert.Equal(42, await reply.Task.WaitAsync(_patience));
+        Assert.Equal(42, await reply.Task.WaitAsync(_timeLimit));
     }
 }

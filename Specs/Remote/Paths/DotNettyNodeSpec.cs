@@ -48,7 +48,7 @@ public sealed class DotNettyNodeSpec : NodesSpec
 
         for (var i = 0; i < Backlog; i++)
             targets[i % targets.Length].Tell(i);
-        Assert.True(SpinWait.SpinUntil(() => ((UdpActorRef)targets[0]).Peer.Snapshot.IsPlain, _timeout));
+        Assert.True(SpinWait.SpinUntil(() => ((UdpActorRef)targets[0]).Peer.Snapshot.UsesAkkaRemote, _timeout));
         for (var i = Backlog; i < Backlog + Later; i++)
             targets[i % targets.Length].Tell(i);
 
@@ -72,7 +72,7 @@ public sealed class DotNettyNodeSpec : NodesSpec
         await a.Provider.Transport.Shutdown().WaitAsync(_timeout);
         peer.Post((_, _) =>
         {
-            peer.OverflowQueue.Move(RouteState.Plain);
+            peer.OverflowQueue.Move(RouteState.AkkaRemote);
             moved.SetResult();
         });
         await moved.Task.WaitAsync(_timeout);
@@ -97,7 +97,7 @@ public sealed class DotNettyNodeSpec : NodesSpec
         // Nobody listens at its UDP port.
         await Assert.ThrowsAsync<PeerUnavailableException>(() => transport.ConnectAsync(peer.Name).WaitAsync(_timeout));
         Assert.Single(transport.Peers());
-        Assert.True(peer.Snapshot.IsPlain);
+        Assert.True(peer.Snapshot.UsesAkkaRemote);
         await a.Reaches(old);
     }
 

@@ -22,19 +22,19 @@ public sealed class HiddenClientSpec : SecretsSpec
         TestProbe desk = server.Probe(), inbox = client.Probe();
         server.Echo("echo");
 
-        Assert.Equal("question", await (await client.Resolve(server, "echo")).Ask<string>("question", Patience));
+        Assert.Equal("question", await (await client.Resolve(server, "echo")).Ask<string>("question", TimeLimit));
         ActorAt(client, server, desk).Tell("hello", inbox);
-        await desk.ExpectMsgAsync("hello", Patience);
+        await desk.ExpectMsgAsync("hello", TimeLimit);
         var stored = desk.LastSender;
         stored.Tell("to the sender");
-        await inbox.ExpectMsgAsync("to the sender", Patience);
+        await inbox.ExpectMsgAsync("to the sender", TimeLimit);
         server.System.ActorSelection(stored.Path).Tell("to the address");
-        await inbox.ExpectMsgAsync("to the address", Patience);
+        await inbox.ExpectMsgAsync("to the address", TimeLimit);
         await server.HasPath(client.Address, expected);
 
         await desk.WatchAsync(stored);
         client.System.Stop(inbox);
-        await desk.ExpectTerminatedAsync(stored, Patience);
+        await desk.ExpectTerminatedAsync(stored, TimeLimit);
     }
 
     [Fact]
@@ -48,15 +48,15 @@ public sealed class HiddenClientSpec : SecretsSpec
         var client = Start("client", Remoting.Udp, proxy.Settings);
         TestProbe desk = server.Probe(), inbox = client.Probe();
         ActorAt(client, server, desk).Tell("hello");
-        await desk.ExpectMsgAsync("hello", Patience);
-        await UdpTransport.Get(client.System).FlushAsync(UdpTransport.Get(server.System).Core.Identity.Address, Patience);
+        await desk.ExpectMsgAsync("hello", TimeLimit);
+        await UdpTransport.Get(client.System).FlushAsync(UdpTransport.Get(server.System).Core.Identity.Address, TimeLimit);
 
         firewall.IsClosed = true;
         ActorAt(server, client, inbox).Tell("to the address");
         await Eventually.Holds(() => UdpTransport.Get(server.System).Peers().Count == 2, () => "The flow isn't tried.");
         proxy.Start();
 
-        await inbox.ExpectMsgAsync("to the address", Patience);
+        await inbox.ExpectMsgAsync("to the address", TimeLimit);
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class HiddenClientSpec : SecretsSpec
         using var silent = Ports.OccupyUdp(out var port);
         var hidden = $"akka.remote.dot-netty.tcp.public-port = {port}";
 
-        // The end of Akka's patience must not be what makes the server ask again.
+        // The end of Akka's timeout must not be what makes the server ask again.
         var server = Start("server", Remoting.Udp, "akka.remote { retry-gate-closed-for = 10 m, dot-netty.tcp.connection-timeout = 10 m }");
         server.Echo("echo");
         var first = await Start("client", Remoting.DotNetty, hidden).Resolve(server, "echo");
@@ -80,8 +80,8 @@ public sealed class HiddenClientSpec : SecretsSpec
         Assert.Equal(new Address("akka.tcp", "client", "127.0.0.1", port), other.Address);
         var second = await other.Resolve(server, "echo");
 
-        Assert.Equal("first", await first.Ask<string>("first", Patience));
-        Assert.Equal("second", await second.Ask<string>("second", Patience));
+        Assert.Equal("first", await first.Ask<string>("first", TimeLimit));
+        Assert.Equal("second", await second.Ask<string>("second", TimeLimit));
     }
 
     [Fact]
@@ -106,7 +106,7 @@ public sealed class HiddenClientSpec : SecretsSpec
         for (var i = 0; i < Count; i++)
             target.Tell(new Numbered(text, i));
 
-        await inbox.FishForMessageAsync<Numbered>(message => message.Number == Count - 1, Patience);
+        await inbox.FishForMessageAsync<Numbered>(message => message.Number == Count - 1, TimeLimit);
         Assert.Equal(Count, calls);
     }
 }

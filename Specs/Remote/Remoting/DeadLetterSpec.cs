@@ -85,8 +85,8 @@ public sealed class DeadLetterSpec : NodesSpec
     public async Task Actors_of_a_missing_node_count_as_terminated(Remoting remoting)
     {
         // The failure detector doesn't notice the node.
-        const string patient = $"{Settings}, akka.remote.watch-failure-detector.acceptable-heartbeat-pause = 1 h";
-        var a = Start("a", remoting, patient);
+        const string longPause = $"{Settings}, akka.remote.watch-failure-detector.acceptable-heartbeat-pause = 1 h";
+        var a = Start("a", remoting, longPause);
         var shop = a.Provider.ResolveActorRef($"{await StartAndStop(remoting)}/user/shop");
         var probe = a.Probe();
 

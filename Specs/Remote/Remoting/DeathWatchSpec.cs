@@ -4,9 +4,9 @@ namespace ActorUdp.Specs.Remote;
 public sealed class DeathWatchSpec : NodesSpec
 {
     // No pause of a busy machine looks like the end of a node.
-    private const string Patient = "akka.remote.watch-failure-detector.acceptable-heartbeat-pause = 1 h";
+    private const string LongPause = "akka.remote.watch-failure-detector.acceptable-heartbeat-pause = 1 h";
 
-    private const string Impatient = """
+    private const string ShortPause = """
         akka.remote.watch-failure-detector {
           heartbeat-interval = 100 ms
           unreachable-nodes-reaper-interval = 100 ms
@@ -23,7 +23,7 @@ public sealed class DeathWatchSpec : NodesSpec
     [InlineData(Remoting.DotNetty)]
     public async Task Terminated_follows_all_messages_of_the_stopped_actor(Remoting remoting)
     {
-        RemoteNode a = Start("a", remoting, Patient), b = Start("b", remoting, Patient);
+        RemoteNode a = Start("a", remoting, LongPause), b = Start("b", remoting, LongPause);
         var watcher = a.Subscribe(typeof(DeadLetter));
 
         for (var round = 0; round < 20; round++)
@@ -61,7 +61,7 @@ public sealed class DeathWatchSpec : NodesSpec
     [InlineData(Remoting.DotNetty)]
     public async Task A_watcher_notices_that_a_node_vanishes(Remoting remoting)
     {
-        RemoteNode a = Start("a", remoting, Impatient), b = Start("b", remoting);
+        RemoteNode a = Start("a", remoting, ShortPause), b = Start("b", remoting);
         (var echo, var watcher) = await Watch(a, b);
 
         await b.Vanish();

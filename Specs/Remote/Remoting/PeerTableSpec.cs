@@ -76,7 +76,7 @@ public sealed class PeerTableSpec : IAsyncLifetime
                 var question = 2 + (2 * (attempts++ % 5));
                 Answer(peer, new ActorIdentity($"{question} {missing}/system/actor-udp", null));
                 Answer(peer, new ActorIdentity($"{question} {missing}/system", deadLetters));
-                Assert.False(other.Snapshot.IsPlain);
+                Assert.False(other.Snapshot.UsesAkkaRemote);
                 return deadLetters.HasMessages;
             },
             () => "The message isn't given up.");

@@ -7,7 +7,7 @@ namespace ActorUdp.Specs.Remote;
 public sealed class RestartedCallerSpec : NodesSpec
 {
     // The answers would wait for the next process, also on a busy machine.
-    private const string Patient = "akka.remote { retry-gate-closed-for = 60 s, dot-netty.tcp.connection-timeout = 60 s }";
+    private const string LongTimeouts = "akka.remote { retry-gate-closed-for = 60 s, dot-netty.tcp.connection-timeout = 60 s }";
 
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
@@ -45,7 +45,7 @@ public sealed class RestartedCallerSpec : NodesSpec
     public async Task An_answer_for_a_numbered_caller_does_not_wait_for_a_later_process(
         Remoting before, Remoting after, bool isForwarded, bool wasConnected)
     {
-        RemoteNode server = Start("server", Remoting.Udp, Patient), first = Start("client", before);
+        RemoteNode server = Start("server", Remoting.Udp, LongTimeouts), first = Start("client", before);
         var accounts = server.Probe();
         var deadLetters = server.Subscribe(typeof(DeadLetter));
         if (wasConnected)
@@ -141,7 +141,7 @@ public sealed class RestartedCallerSpec : NodesSpec
 
     /// <summary>Waits for the attempt to connect in which DotNetty would drop the answer.</summary>
     private static Task FindsNobody(RemoteNode server, UdpActorRef caller) => Eventually.Holds(
-        () => caller.Peer.Snapshot.WaitedAt is > PeerSnapshot.Never and var told && caller.Peer.AbsenceTimes.OnTcp >= told,
+        () => caller.Peer.Snapshot.WaitedAt is > PeerSnapshot.Never and var told && caller.Peer.NoProcessTimes.OnTcp >= told,
         () => $"{server.Address} doesn't try to connect.");
 
     /// <summary>Ends the link, as happens when a port is closed and no message waits for it.</summary>

@@ -91,7 +91,7 @@ public sealed class ClusterRotationSpec : SecretsSpec
 
         var protection = $"have TLS ({TlsOf(a).Keys!.Issuer.Name})";
         var line = await log.FishForMessageAsync(
-            info => Regex.IsMatch($"{info}", $"(now|far) {Regex.Escape(protection)}"), Patience);
+            info => Regex.IsMatch($"{info}", $"(now|far) {Regex.Escape(protection)}"), TimeLimit);
         Assert.Matches($"both directions: .*:{address.Port}", $"{line}");
         Cluster.Get(a.System).Down(address);
         await Logs(log, $"All connections now {protection}");

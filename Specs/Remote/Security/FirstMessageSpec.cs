@@ -25,7 +25,7 @@ public sealed class FirstMessageSpec : TlsNodesSpec
             if ((ofChecks ??= logger) != logger)
             {
                 Volatile.Write(ref isHeld, true);
-                return isFree.Wait(Patience);
+                return isFree.Wait(TimeLimit);
             }
             if (Volatile.Read(ref isHeld) && Interlocked.Increment(ref checks) == 3)
                 isFree.Set();
@@ -57,12 +57,12 @@ public sealed class FirstMessageSpec : TlsNodesSpec
 
         node.ActorSelection($"akka.ssl.tcp://shop@{listener.LocalEndpoint}/user").Tell("first");
 
-        using var client = await listener.AcceptTcpClientAsync().WaitAsync(Patience);
+        using var client = await listener.AcceptTcpClientAsync().WaitAsync(TimeLimit);
         listener.Stop();
         await using var tls = new SslStream(client.GetStream());
-        await tls.AuthenticateAsServerAsync(certificate).WaitAsync(Patience);
+        await tls.AuthenticateAsServerAsync(certificate).WaitAsync(TimeLimit);
         var frame = new byte[8];
-        await tls.ReadExactlyAsync(frame).AsTask().WaitAsync(Patience);
+        await tls.ReadExactlyAsync(frame).AsTask().WaitAsync(TimeLimit);
         Assert.Equal("0400000012020802", Convert.ToHexString(frame));
     }
 }

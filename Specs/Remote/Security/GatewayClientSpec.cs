@@ -56,7 +56,7 @@ public sealed class GatewayClientSpec : NodesSpec
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         socket.Connect(listener.LocalEndpoint);
         var (near, far) = (Open(socket, isServer: false), Open(listener.AcceptSocket(), isServer: true));
-        var path = new StreamSocket(
+        var path = new TcpDatagramSocket(
             far, socket.LocalEndPoint!.Serialize(), core.Buffers.Pool, TimeProvider.System, _timeout, _timeout);
         Assert.True(core.Streams.TryReserve(0));
         _ = core.Streams.ReceiveAsync(path, 0);
@@ -78,7 +78,7 @@ public sealed class GatewayClientSpec : NodesSpec
         });
         _ = Task.Run(async () =>
         {
-            var length = new byte[StreamSocket.LengthSize];
+            var length = new byte[TcpDatagramSocket.LengthSize];
             while (true)
             {
                 await near.ReadExactlyAsync(length);

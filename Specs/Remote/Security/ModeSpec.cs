@@ -35,7 +35,7 @@ public sealed class ModeSpec : SecretsSpec
         RemoteNode node = Start("a", Remoting.Udp, Settings("accept") + Frames), other = Start("b", Remoting.DotNetty, Frames);
         node.Echo("echo");
 
-        var answer = await (await other.Resolve(node, "echo")).Ask<byte[]>(new byte[900_000], Patience);
+        var answer = await (await other.Resolve(node, "echo")).Ask<byte[]>(new byte[900_000], TimeLimit);
 
         Assert.Equal(900_000, answer.Length);
         await HasIssuers(node, Issuer.None);
@@ -82,7 +82,7 @@ public sealed class ModeSpec : SecretsSpec
         foreach (var client in silent)
             await client.ConnectAsync(IPAddress.Loopback, node.Address.Port!.Value);
 
-        await Task.WhenAny(silent.Select(client => client.Client.ReceiveAsync(new byte[1]))).WaitAsync(Patience);
+        await Task.WhenAny(silent.Select(client => client.Client.ReceiveAsync(new byte[1]))).WaitAsync(TimeLimit);
         await Start("b", OnlyTcp, Old).Reaches(node);
 
         silent.ForEach(client => client.Dispose());
@@ -95,7 +95,7 @@ public sealed class ModeSpec : SecretsSpec
         using var client = new TcpClient();
         await client.ConnectAsync(IPAddress.Loopback, node.Address.Port!.Value);
 
-        Assert.Equal(0, await client.Client.ReceiveAsync(new byte[1]).WaitAsync(Patience));
+        Assert.Equal(0, await client.Client.ReceiveAsync(new byte[1]).WaitAsync(TimeLimit));
     }
 
     [Theory]

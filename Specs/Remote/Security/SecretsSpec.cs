@@ -6,7 +6,7 @@ namespace ActorUdp.Specs.Remote.Security;
 /// <summary>A spec whose nodes have files with secrets.</summary>
 public abstract class SecretsSpec : NodesSpec, IDisposable
 {
-    protected static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    protected static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(60);
 
     protected static readonly string Old = Secret.Create(), New = Secret.Create();
 
@@ -24,7 +24,7 @@ public abstract class SecretsSpec : NodesSpec, IDisposable
         from.Provider.ResolveActorRef(probe.Ref.Path.ToStringWithAddress(to.Address));
 
     private protected static Task Logs(TestProbe log, string text) =>
-        log.FishForMessageAsync(line => $"{line}".Contains(text, StringComparison.Ordinal), Patience).AsTask();
+        log.FishForMessageAsync(line => $"{line}".Contains(text, StringComparison.Ordinal), TimeLimit).AsTask();
 
     /// <summary>Waits until all connections of a node have these issuers.</summary>
     private protected static Task HasIssuers(RemoteNode node, params string[] names)

@@ -50,7 +50,7 @@ public sealed class TcpChainSpec : TlsNodesSpec
         other.ActorSelection($"{node.Provider.DefaultAddress}/user").Tell(new Identify(0));
 
         await log.FishForMessageAsync(
-            line => $"{line}".Contains("Rejected incoming connection", StringComparison.Ordinal), Patience);
+            line => $"{line}".Contains("Rejected incoming connection", StringComparison.Ordinal), TimeLimit);
     }
 
     private ActorSystem Start(string way, CertificateAuthority issuer)

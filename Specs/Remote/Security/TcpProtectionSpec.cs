@@ -24,10 +24,10 @@ public sealed class TcpProtectionSpec : SettingsSpec
 
         ActorAt(stranger, node, inbox).Tell("without the key");
         await Task.WhenAny(
-            failures.ExpectMsgAsync<AssociationErrorEvent>(Patience).AsTask(), stranger.HasPath(node.Address, RemotePath.Udp));
+            failures.ExpectMsgAsync<AssociationErrorEvent>(TimeLimit).AsTask(), stranger.HasPath(node.Address, RemotePath.Udp));
         ActorAt(member, node, inbox).Tell("with the key");
 
-        await inbox.ExpectMsgAsync("with the key", Patience);
+        await inbox.ExpectMsgAsync("with the key", TimeLimit);
         Assert.Equal(RemotePath.Tcp, member.PathTo(node.Address));
         Assert.False(UdpTransport.Get(node.System).Core.Listener.IsOpen);
     }
@@ -104,7 +104,7 @@ public sealed class TcpProtectionSpec : SettingsSpec
 
         var connected = UdpTransport.Get(client).ConnectAsync(UdpTransport.Get(server).LocalAddress);
 
-        Assert.Null(await Record.ExceptionAsync(() => connected.WaitAsync(Patience)));
+        Assert.Null(await Record.ExceptionAsync(() => connected.WaitAsync(TimeLimit)));
     }
 
     [Theory]
@@ -151,7 +151,7 @@ public sealed class TcpProtectionSpec : SettingsSpec
         await node.Reaches(other);
         var link = Assert.Single(UdpTransport.Get(node.System).Core.Outbound);
 
-        await link.Close(CloseReason.Requested).WaitAsync(Patience);
+        await link.Close(CloseReason.Requested).WaitAsync(TimeLimit);
 
         await node.Reaches(other);
         Assert.Equal(RemotePath.Tcp, node.PathTo(other.Address));

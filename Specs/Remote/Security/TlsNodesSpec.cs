@@ -13,7 +13,7 @@ public abstract class TlsNodesSpec : IAsyncLifetime
     private readonly List<ActorSystem> _systems = [];
     private readonly WarningLog _log = new();
 
-    private protected static TimeSpan Patience { get; } = TimeSpan.FromSeconds(60);
+    private protected static TimeSpan TimeLimit { get; } = TimeSpan.FromSeconds(60);
 
     private protected CertificateAuthority Root { get; } = new("root");
 
@@ -26,7 +26,7 @@ public abstract class TlsNodesSpec : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        await Task.WhenAll(_systems.Select(system => system.Terminate())).WaitAsync(Patience);
+        await Task.WhenAll(_systems.Select(system => system.Terminate())).WaitAsync(TimeLimit);
         Root.Dispose();
         Files.Dispose();
     }
@@ -40,7 +40,7 @@ public abstract class TlsNodesSpec : IAsyncLifetime
 
     /// <summary>Sends one message, and waits for its answer.</summary>
     private protected static Task Reach(ActorSystem from, ActorSystem to) =>
-        from.ActorSelection(new RootActorPath(((ExtendedActorSystem)to).Provider.DefaultAddress) / "user").ResolveOne(Patience);
+        from.ActorSelection(new RootActorPath(((ExtendedActorSystem)to).Provider.DefaultAddress) / "user").ResolveOne(TimeLimit);
 
     /// <summary>Writes a folder as cert-manager does.</summary>
     private protected string Folder(X509Certificate2 trusted, params X509Certificate2[] chain)

@@ -31,7 +31,7 @@ public sealed class CompilingSpec : IDisposable
             mayEnd.Task.Wait(Thread.CurrentThread == caller ? TimeSpan.Zero : _timeout);
         };
 
-        for (var i = 0; i < JsonFormats.DefaultPatience; i++)
+        for (var i = 0; i < JsonFormats.DefaultUsesBeforeCompiling; i++)
             Allocated();
         Assert.True(await hasOwnThread.Task.WaitAsync(_timeout));
         var withNewtonsoft = Math.Min(Allocated(), Allocated());
@@ -52,7 +52,7 @@ public sealed class CompilingSpec : IDisposable
     {
         using var network = new SimulatedNetwork(seed: 1, SimulatedTime.Virtual);
         var json = network.CreateNode("a", "akka.actor.provider = remote").System.Serialization.FindSerializerFor(_message);
-        for (var i = 0; i < JsonFormats.DefaultPatience; i++)
+        for (var i = 0; i < JsonFormats.DefaultUsesBeforeCompiling; i++)
             json.ToBinary(_message);
         Thread? compiler = null;
         _onCompiling = () => compiler = Thread.CurrentThread;

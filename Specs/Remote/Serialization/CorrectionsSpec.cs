@@ -20,7 +20,7 @@ public sealed class CorrectionsSpec(DefaultFormatSpec.Shared shared) : IClassFix
 
     private AkkaJsonSerializer Compiled => (AkkaJsonSerializer)shared.Serializers.Ours;
 
-    private AkkaJsonSerializer Uncompiled => field ??= Create(patience: int.MaxValue);
+    private AkkaJsonSerializer Uncompiled => field ??= Create(usesBeforeCompiling: int.MaxValue);
 
     private AkkaJsonSerializer[] Both => [Uncompiled, Compiled];
 
@@ -192,7 +192,7 @@ public sealed class CorrectionsSpec(DefaultFormatSpec.Shared shared) : IClassFix
     [Fact]
     public void The_contracts_of_the_applications_resolver_count()
     {
-        var json = Create(patience: 0);
+        var json = Create(usesBeforeCompiling: 0);
         json.Settings.ContractResolver = new DefaultContractResolver { NamingStrategy = new SnakeCaseNamingStrategy() };
         var message = new Two<Options, object>(new() { SendsMail = false }, Level.High);
 
@@ -247,8 +247,8 @@ public sealed class CorrectionsSpec(DefaultFormatSpec.Shared shared) : IClassFix
         }
     }
 
-    private AkkaJsonSerializer Create(int patience) =>
-        new(shared.Serializers.System, NewtonSoftJsonSerializerSettings.Default, patience, compilesAtOnce: true);
+    private AkkaJsonSerializer Create(int usesBeforeCompiling) =>
+        new(shared.Serializers.System, NewtonSoftJsonSerializerSettings.Default, usesBeforeCompiling, compilesAtOnce: true);
 
     /// <summary>Returns null if Akka can't read the message.</summary>
     private string? ReadByAkka(byte[] bytes)

@@ -43,7 +43,7 @@ public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassF
     [Trait("Runs", "Audit")]
     public void Nothing_changes_when_code_is_compiled_for_some_of_the_types()
     {
-        using var serializers = new SerializerPair(patience: 10);
+        using var serializers = new SerializerPair(usesBeforeCompiling: 10);
         Check(_objects, seed =>
         {
             serializers.CompareBytes(seed);
@@ -92,7 +92,7 @@ public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassF
     [Fact]
     public void Structs_have_their_initial_values_in_all_messages()
     {
-        using var serializers = new SerializerPair(patience: 5);
+        using var serializers = new SerializerPair(usesBeforeCompiling: 5);
         var bytes = Encoding.UTF8.GetBytes("""{"$type":"ActorUdp.Specs.Remote.Json.Retry, ActorUdp.Specs.Remote","Name":"a"}""");
 
         Assert.All(Enumerable.Range(0, 20), _ => Assert.Equal(new Retry { Limit = 3, Name = "a" }, serializers.Ours.FromBinary(bytes, null!)));

@@ -13,8 +13,8 @@ internal sealed class SerializerPair : IDisposable
 
     /// <param name="settings">HOCON for <c>akka.actor.serialization-settings.json</c>.</param>
     /// <param name="setup">Changes Newtonsoft's settings.</param>
-    /// <param name="patience">How many messages with a type Newtonsoft handles before code for it is compiled.</param>
-    public SerializerPair(string settings = "", NewtonSoftJsonSerializerSetup? setup = null, int patience = 0)
+    /// <param name="usesBeforeCompiling">How many messages with a type Newtonsoft handles before code for it is compiled.</param>
+    public SerializerPair(string settings = "", NewtonSoftJsonSerializerSetup? setup = null, int usesBeforeCompiling = 0)
     {
         var config = ConfigurationFactory.ParseString($$"""
             akka { loglevel = OFF, stdout-loglevel = OFF }
@@ -30,7 +30,7 @@ internal sealed class SerializerPair : IDisposable
         // Damaged messages would end the process.
         NumberConverter.Add(akkas, System);
         Akkas = akkas;
-        Ours = new AkkaJsonSerializer(System, common, patience, compilesAtOnce: true);
+        Ours = new AkkaJsonSerializer(System, common, usesBeforeCompiling, compilesAtOnce: true);
     }
 
     public ExtendedActorSystem System { get; }

@@ -8,7 +8,7 @@ namespace ActorUdp.Specs.Remote.Json;
 /// <summary>Short texts and numbers have code of their own. These specs cross its limits.</summary>
 public sealed class ShortValuesSpec
 {
-    private const int Longest = PlainText.Maximum + 3;
+    private const int Longest = UnescapedText.Maximum + 3;
 
     [Theory]
     [InlineData("")]

@@ -149,7 +149,7 @@ public sealed class RemoteTraceSpec(TracedNodes nodes) : NodesSpec
         {
             // A node without traces doesn't announce the feature.
             var connection = NodeWiring.Of(nodes.A.System)!.Peers.Of(other.Address).Link().Connection;
-            Assert.False(connection.Terms.Allows(Protocol.Wire.Features.ActorTraces));
+            Assert.False(connection.Parameters.Allows(Protocol.Wire.Features.ActorTraces));
         }
     }
 

@@ -6,7 +6,7 @@ namespace ActorUdp.Specs.Transport.Diagnostics;
 /// <summary>Metrics of nodes with real sockets. Specs/TestKit has those that need a simulated network.</summary>
 public sealed class MetricsSpec : IDisposable
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(30);
 
     private readonly CollectedMetrics _metrics = new();
 
@@ -50,7 +50,7 @@ public sealed class MetricsSpec : IDisposable
             Assert.Equal(3, _metrics.Read("actorudp.message.sent", sender.Address));
             Assert.Equal(1, _metrics.Read("actorudp.peer.connected", sender.Address, "udp"));
         }
-        Assert.True(SpinWait.SpinUntil(() => _metrics.Read("actorudp.message.delivered", receiver.Address) == 3, _patience));
+        Assert.True(SpinWait.SpinUntil(() => _metrics.Read("actorudp.message.delivered", receiver.Address) == 3, _timeLimit));
         Assert.Equal(0, _metrics.Read("actorudp.message.sent", receiver.Address));
         Assert.Equal(0, _metrics.Read("actorudp.message.delivered", other.Address));
     }
@@ -72,7 +72,7 @@ public sealed class MetricsSpec : IDisposable
 
         for (var i = 0; i < 100; i++)
             Assert.Equal(SendResult.Accepted, await channel.SendAsync(new byte[100_000]));
-        Assert.True(await a.Udp.FlushAsync(relay.Address, _patience));
+        Assert.True(await a.Udp.FlushAsync(relay.Address, _timeLimit));
         double lost = relay.TrafficToNode.Lost, share = lost / relay.TrafficToNode.Offered;
         var reported = _metrics.Read("actorudp.packet.lost", a.Address);
         Assert.InRange(reported, 0.8 * lost, 1.2 * lost);

@@ -9,7 +9,7 @@ namespace ActorUdp.Specs.Transport.Endpoints;
 /// <summary>A node that listens on all addresses, with peers that use different ones.</summary>
 public sealed class AnyAddressSpec
 {
-    // Small messages fit into one datagram, large ones need trains.
+    // Small messages fit into one datagram, large ones need batches.
     private static readonly int[] _sizes = [10, 300_000, 100, 1_000_000, 1];
 
     [LinuxSocketTheory]

@@ -101,7 +101,7 @@ public sealed class BrokenSocketSpec
             base.Start(this);
         }
 
-        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+        public override SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
         {
             sent = 0;
             switch (_fault)
@@ -109,10 +109,10 @@ public sealed class BrokenSocketSpec
                 case Fault.HasNoAddress:
                     return SocketError.InvalidArgument;
                 case Fault.IsSilent:
-                    sent = train.Length;
+                    sent = batch.Length;
                     return SocketError.Success;
                 default:
-                    return base.SendTrain(train, segment, to, out sent);
+                    return base.SendBatch(batch, segment, to, out sent);
             }
         }
 

@@ -64,11 +64,11 @@ public sealed class BusyDialerSpec
     /// <summary>Loses all that it sends.</summary>
     private sealed class UnheardSocket(IDatagramSocket inner, ChannelWriter<Hello>? hellos) : FaultySocket(inner)
     {
-        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+        public override SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
         {
-            if (PacketHeader.Read(train, out var header) == Verdict.Ok && header.Type == PacketType.Hello)
+            if (PacketHeader.Read(batch, out var header) == Verdict.Ok && header.Type == PacketType.Hello)
                 hellos?.TryWrite(new(this, header.ConnectionId));
-            sent = train.Length;
+            sent = batch.Length;
             return SocketError.Success;
         }
     }

@@ -57,7 +57,7 @@ public sealed class FullSendBufferSpec
         /// <summary>If true, every other send accepts only half of its datagrams.</summary>
         public volatile bool AreFull;
 
-        /// <summary>The number of refused trains that referred to channel data.</summary>
+        /// <summary>The number of refused batches that referred to channel data.</summary>
         public int Gathered;
 
         /// <summary>Refused datagrams that were not sent next.</summary>
@@ -70,38 +70,38 @@ public sealed class FullSendBufferSpec
         private byte[] _refused = [];
         private bool _accepts;
 
-        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+        public override SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
         {
             // On a busy machine, a repeated Hello can arrive late. The listener keeps nothing for it, so it can't answer again.
-            if (PacketHeader.TypeOf(train) == PacketType.Retry)
-                return base.SendTrain(train, segment, to, out sent);
+            if (PacketHeader.TypeOf(batch) == PacketType.Retry)
+                return base.SendBatch(batch, segment, to, out sent);
             lock (_lock)
             {
-                if (!train.StartsWith(_refused))
+                if (!batch.StartsWith(_refused))
                     buffers.Lost.Enqueue($"{_refused.Length} bytes");
                 _refused = [];
                 _accepts = !_accepts || !buffers.AreFull;
                 if (_accepts)
-                    return base.SendTrain(train, segment, to, out sent);
+                    return base.SendBatch(batch, segment, to, out sent);
                 sent = 0;
-                var half = (train.Length + segment - 1) / segment / 2 * segment;
+                var half = (batch.Length + segment - 1) / segment / 2 * segment;
                 if (half > 0)
-                    Assert.Equal(SocketError.Success, base.SendTrain(train[..half], segment, to, out sent));
-                _refused = train[sent..].ToArray();
+                    Assert.Equal(SocketError.Success, base.SendBatch(batch[..half], segment, to, out sent));
+                _refused = batch[sent..].ToArray();
                 return SocketError.WouldBlock;
             }
         }
 
         // A system call that gathers its data accepts all datagrams or none. The sender must then copy them.
-        public override SocketError SendTrain(Span<byte> train, DatagramParts parts, int segment, SocketAddress to, out int sent)
+        public override SocketError SendBatch(Span<byte> batch, DatagramParts parts, int segment, SocketAddress to, out int sent)
         {
             lock (_lock)
             {
-                var whole = train.ToArray();
+                var whole = batch.ToArray();
                 for (var i = 0; i < parts.Count; i++)
                     parts[i].Span.CopyTo(whole.AsSpan(parts.OffsetOf(i)));
                 if (parts.Count == 0 || (!_accepts && whole.AsSpan().StartsWith(_refused)) || !buffers.AreFull)
-                    return SendTrain(whole, segment, to, out sent);
+                    return SendBatch(whole, segment, to, out sent);
                 if (!whole.AsSpan().StartsWith(_refused))
                     buffers.Lost.Enqueue($"{_refused.Length} bytes");
                 Interlocked.Increment(ref buffers.Gathered);

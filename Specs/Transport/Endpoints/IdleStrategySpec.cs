@@ -104,11 +104,11 @@ public sealed class IdleStrategySpec
     /// <summary>Records the thread that sends each datagram.</summary>
     private sealed class ObservedSocket(IDatagramSocket inner, ConcurrentBag<int> threads) : FaultySocket(inner)
     {
-        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+        public override SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
         {
-            for (var left = train.Length; left > 0; left -= segment)
+            for (var left = batch.Length; left > 0; left -= segment)
                 threads.Add(Environment.CurrentManagedThreadId);
-            return base.SendTrain(train, segment, to, out sent);
+            return base.SendBatch(batch, segment, to, out sent);
         }
     }
 }

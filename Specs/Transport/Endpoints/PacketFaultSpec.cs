@@ -35,7 +35,7 @@ public sealed class PacketFaultSpec
         await sending;
         Assert.True(await a.Udp.FlushAsync(relay.Address, TimeSpan.FromSeconds(20)));
         inbox.AssertNoMore();
-        Assert.True(relay.Trains > 0);
+        Assert.True(relay.Batches > 0);
         Assert.True(b.Udp.Counters.Of(Verdict.BadChecksum) > 0);
         Assert.True(a.Udp.Peers()[0].Statistics.PacketsLost > 0);
     }
@@ -48,7 +48,7 @@ public sealed class PacketFaultSpec
     [InlineData("off", true)]
     public async Task Garbage_datagrams_are_counted_and_do_not_affect_connections(string batchIo, bool isUnix)
     {
-        const int Trains = 2_000;
+        const int Batches = 2_000;
         await using var a = Node.Start("a", isUnix, $"batch-io = {batchIo}");
         await using var b = Node.Start("b", isUnix, $"batch-io = {batchIo}");
         var inbox = b.Named("inbox");
@@ -62,7 +62,7 @@ public sealed class PacketFaultSpec
         using var attacker = UdpSocket.Connect(
             b.EndPoint, new SocketBuffers(1 << 20, 1 << 20, Clamped: null, thread.Poller), 65_507);
         var received = b.Udp.Counters.DatagramsReceived;
-        var sent = SendGarbage(attacker, b.EndPoint.Serialize(), new Random(5), Trains);
+        var sent = SendGarbage(attacker, b.EndPoint.Serialize(), new Random(5), Batches);
         for (var i = 0; i < 500; i++)
             remote.TrySend("during " + i);
         for (var i = 0; i < 500; i++)
@@ -74,30 +74,30 @@ public sealed class PacketFaultSpec
         rebound.AssertNoMore();
     }
 
-    /// <summary>Sends trains of random bytes, some with a valid packet header. Returns the number of datagrams sent.</summary>
-    private static long SendGarbage(IDatagramSocket socket, SocketAddress to, Random random, int trains)
+    /// <summary>Sends batches of random bytes, some with a valid packet header. Returns the number of datagrams sent.</summary>
+    private static long SendGarbage(IDatagramSocket socket, SocketAddress to, Random random, int batches)
     {
         long sent = 0;
         var magic = new byte[PacketHeader.Size];
         using var noise = new GeneratedContent(long.MaxValue);
-        for (var i = 0; i < trains; i++)
+        for (var i = 0; i < batches; i++)
         {
             var segment = random.Next(1, 1_500);
-            var count = random.Next(1, Math.Min(IDatagramSocket.MaximumTrainSegments, IDatagramSocket.MaximumTrain / segment) + 1);
-            var train = new byte[(segment * (count - 1)) + random.Next(1, segment + 1)];
-            noise.ReadExactly(train);
+            var count = random.Next(1, Math.Min(IDatagramSocket.MaximumBatchSegments, IDatagramSocket.MaximumBatch / segment) + 1);
+            var batch = new byte[(segment * (count - 1)) + random.Next(1, segment + 1)];
+            noise.ReadExactly(batch);
             new PacketHeader((PacketType)random.Next(8), (ulong)random.NextInt64(4), (ulong)random.NextInt64(1 << 20)).Write(magic);
-            for (var at = 0; at < train.Length; at += segment)
+            for (var at = 0; at < batch.Length; at += segment)
             {
                 if (random.Next(2) == 0)
-                    magic.AsSpan(0, Math.Min(magic.Length, Math.Min(segment, train.Length - at))).CopyTo(train.AsSpan(at));
+                    magic.AsSpan(0, Math.Min(magic.Length, Math.Min(segment, batch.Length - at))).CopyTo(batch.AsSpan(at));
             }
 
-            // The send buffer may be full, because the loop sends without pauses. The rest of the train is then dropped.
+            // The send buffer may be full, because the loop sends without pauses. The rest of the batch is then dropped.
             var error = SocketError.Success;
-            for (var at = 0; at < train.Length && error == SocketError.Success;)
+            for (var at = 0; at < batch.Length && error == SocketError.Success;)
             {
-                error = socket.SendTrain(train.AsSpan(at), segment, to, out var taken);
+                error = socket.SendBatch(batch.AsSpan(at), segment, to, out var taken);
                 at += taken;
                 sent += (taken + segment - 1) / segment;
             }

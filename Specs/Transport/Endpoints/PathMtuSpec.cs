@@ -53,7 +53,7 @@ public sealed class PathMtuSpec
         var inbox = b.Named("inbox");
         var channel = a.Udp.Open(b.Address, ChannelKind.Bulk, "inbox");
         var message = new byte[Bulk];
-        var patience = DateTime.UtcNow.AddSeconds(30);
+        var timeLimit = DateTime.UtcNow.AddSeconds(30);
         int size;
         do
         {
@@ -63,7 +63,7 @@ public sealed class PathMtuSpec
                 Assert.Equal(Bulk, ((await inbox.Next()).Payload).Length);
             size = a.Udp.Peers().Single().Statistics.PathDatagramSize;
         }
-        while (!isDone(size) && DateTime.UtcNow < patience);
+        while (!isDone(size) && DateTime.UtcNow < timeLimit);
 
         return size;
     }
@@ -73,11 +73,11 @@ public sealed class PathMtuSpec
 
     private sealed class NarrowSocket(IDatagramSocket inner, int maximum, ConcurrentQueue<int> refused) : FaultySocket(inner)
     {
-        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+        public override SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
         {
-            var size = Math.Min(segment, train.Length);
+            var size = Math.Min(segment, batch.Length);
             if (size <= maximum)
-                return base.SendTrain(train, segment, to, out sent);
+                return base.SendBatch(batch, segment, to, out sent);
             refused.Enqueue(size);
             sent = 0;
             return SocketError.MessageSize;

@@ -7,7 +7,7 @@ namespace ActorUdp.Specs.Transport.Endpoints;
 /// <summary>Datagrams travel over TCP while UDP doesn't work. No message is lost, repeated or reordered.</summary>
 public sealed class PathSpec
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(30);
 
     [Theory]
     [Trait("Category", "Slow")]
@@ -198,7 +198,7 @@ public sealed class PathSpec
         await flow.Continues();
 
         firewall.IsClosed = true;
-        using var attempt = await other.AcceptAsync().WaitAsync(_patience);
+        using var attempt = await other.AcceptAsync().WaitAsync(_timeLimit);
         await attempt.SendAsync("SSH-2.0-Other\r\n"u8.ToArray());
         firewall.IsClosed = false;
 
@@ -284,7 +284,7 @@ public sealed class PathSpec
         public async ValueTask DisposeAsync()
         {
             await _end.CancelAsync();
-            var sent = await _sending.WaitAsync(_patience);
+            var sent = await _sending.WaitAsync(_timeLimit);
             await Eventually.Holds(() => Volatile.Read(ref _received) >= sent, () => $"{_received} of {sent} messages arrived.");
             Assert.Null(_problem);
             _end.Dispose();

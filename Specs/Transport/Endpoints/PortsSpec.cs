@@ -6,7 +6,7 @@ namespace ActorUdp.Specs.Transport.Endpoints;
 /// <summary>Other hosts open TCP connections and misuse them.</summary>
 public sealed class PortsSpec
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(20);
 
     [Theory]
     [Trait("Category", "Slow")]
@@ -86,8 +86,8 @@ public sealed class PortsSpec
         {
             await socket.SendAsync(Framed(datagram));
             var reply = new byte[Datagram.HelloMinimumSize];
-            var length = await socket.ReceiveAsync(reply).WaitAsync(_patience);
-            return reply[StreamSocket.LengthSize..length];
+            var length = await socket.ReceiveAsync(reply).WaitAsync(_timeLimit);
+            return reply[TcpDatagramSocket.LengthSize..length];
         }
 
         static byte[] Framed(byte[] datagram) => [.. BitConverter.GetBytes((ushort)datagram.Length), .. datagram];
@@ -104,7 +104,7 @@ public sealed class PortsSpec
     {
         try
         {
-            return await socket.ReceiveAsync(new byte[1]).WaitAsync(_patience) == 0;
+            return await socket.ReceiveAsync(new byte[1]).WaitAsync(_timeLimit) == 0;
         }
         catch (SocketException e)
         {

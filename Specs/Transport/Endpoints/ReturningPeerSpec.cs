@@ -146,10 +146,10 @@ public sealed class ReturningPeerSpec
     /// <summary>Drops everything it sends while muted.</summary>
     private sealed class MutableSocket(IDatagramSocket inner, Func<bool> isMute) : FaultySocket(inner)
     {
-        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+        public override SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
         {
-            sent = train.Length;
-            return isMute() ? SocketError.Success : base.SendTrain(train, segment, to, out sent);
+            sent = batch.Length;
+            return isMute() ? SocketError.Success : base.SendBatch(batch, segment, to, out sent);
         }
     }
 }

@@ -82,7 +82,7 @@ public sealed class UnusablePathSpec
 
     private sealed class FailingSocket(IDatagramSocket inner, StrongBox<SocketError> error) : FaultySocket(inner)
     {
-        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+        public override SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
         {
             sent = 0;
             return error.Value;
@@ -94,10 +94,10 @@ public sealed class UnusablePathSpec
     {
         private const int Maximum = 1_172;
 
-        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+        public override SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
         {
             sent = 0;
-            return segment > Maximum ? SocketError.MessageSize : base.SendTrain(train, segment, to, out sent);
+            return segment > Maximum ? SocketError.MessageSize : base.SendBatch(batch, segment, to, out sent);
         }
     }
 }

@@ -13,7 +13,7 @@ internal sealed class ExchangePair : IDisposable
 
     private static readonly PeerAddress _address = new("node-b.example", 9000);
 
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(30);
 
     private readonly SemaphoreSlim _news = new(0);
     private readonly Random _random;
@@ -68,7 +68,7 @@ internal sealed class ExchangePair : IDisposable
             }
             if (holds())
                 return;
-            if (!await _news.WaitAsync(_patience))
+            if (!await _news.WaitAsync(_timeLimit))
                 throw new TimeoutException($"The dialer {StateOf(Dialer)}, and the listener {StateOf(Listener)}.");
         }
     }

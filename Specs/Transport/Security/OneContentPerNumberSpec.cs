@@ -74,17 +74,17 @@ public sealed class OneContentPerNumberSpec
     {
         private int _calls;
 
-        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+        public override SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
         {
-            for (var at = 0; at < train.Length; at += segment)
-                attempts.Add(train[at..Math.Min(at + segment, train.Length)]);
+            for (var at = 0; at < batch.Length; at += segment)
+                attempts.Add(batch[at..Math.Min(at + segment, batch.Length)]);
             var call = Interlocked.Increment(ref _calls);
             sent = 0;
             switch (call % 11)
             {
-                case 3 when train.Length > segment:
+                case 3 when batch.Length > segment:
                     Interlocked.Increment(ref attempts.Refused);
-                    Assert.Equal(SocketError.Success, base.SendTrain(train[..segment], segment, to, out sent));
+                    Assert.Equal(SocketError.Success, base.SendBatch(batch[..segment], segment, to, out sent));
                     return SocketError.WouldBlock;
                 case 5:
                     Interlocked.Increment(ref attempts.Refused);
@@ -94,10 +94,10 @@ public sealed class OneContentPerNumberSpec
                     return SocketError.MessageSize;
                 case 9:
                     // Lost on the way.
-                    sent = train.Length;
+                    sent = batch.Length;
                     return SocketError.Success;
                 default:
-                    return base.SendTrain(train, segment, to, out sent);
+                    return base.SendBatch(batch, segment, to, out sent);
             }
         }
     }

@@ -7,7 +7,7 @@ namespace ActorUdp.Specs.Transport.Sockets;
 /// <summary>How systems other than Linux accept TCP connections.</summary>
 public sealed class AcceptingSpec
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(30);
 
     [Fact]
     public Task A_connection_without_an_address_is_skipped() => AssertSkipped(new ArgumentException("invalid size"));
@@ -23,7 +23,7 @@ public sealed class AcceptingSpec
     {
         var next = Accepting.OnThreadAsync(() => throw new SocketException((int)SocketError.TooManyOpenSockets));
 
-        var error = await Assert.ThrowsAsync<SocketException>(() => next.WaitAsync(_patience));
+        var error = await Assert.ThrowsAsync<SocketException>(() => next.WaitAsync(_timeLimit));
 
         Assert.Equal(SocketError.TooManyOpenSockets, error.SocketErrorCode);
     }
@@ -37,7 +37,7 @@ public sealed class AcceptingSpec
 
         listener.Dispose();
 
-        var error = await Record.ExceptionAsync(() => next.WaitAsync(_patience));
+        var error = await Record.ExceptionAsync(() => next.WaitAsync(_timeLimit));
         Assert.True(error is SocketException or ObjectDisposedException, $"{error}");
     }
 
@@ -51,7 +51,7 @@ public sealed class AcceptingSpec
 
         await client.ConnectAsync((IPEndPoint)listener.LocalEndpoint);
 
-        using var accepted = await next.WaitAsync(_patience);
+        using var accepted = await next.WaitAsync(_timeLimit);
         Assert.Equal(((IPEndPoint)client.Client.LocalEndPoint!).Port, ((IPEndPoint)accepted.RemoteEndPoint!).Port);
     }
 }

@@ -22,27 +22,27 @@ public sealed class AnyAddressSpec : IDisposable
     public enum Answer
     {
         Datagram,
-        Train,
-        GatheredTrain,
-        UncutTrain,
+        Batch,
+        GatheredBatch,
+        UncutBatch,
     }
 
     public void Dispose() => _thread.Dispose();
 
     [LinuxSocketTheory]
     [InlineData("0.0.0.0", Answer.Datagram)]
-    [InlineData("0.0.0.0", Answer.Train)]
-    [InlineData("0.0.0.0", Answer.GatheredTrain)]
-    [InlineData("0.0.0.0", Answer.UncutTrain)]
+    [InlineData("0.0.0.0", Answer.Batch)]
+    [InlineData("0.0.0.0", Answer.GatheredBatch)]
+    [InlineData("0.0.0.0", Answer.UncutBatch)]
     [InlineData("::", Answer.Datagram)]
-    [InlineData("::", Answer.Train)]
-    [InlineData("::", Answer.GatheredTrain)]
-    [InlineData("::", Answer.UncutTrain)]
+    [InlineData("::", Answer.Batch)]
+    [InlineData("::", Answer.GatheredBatch)]
+    [InlineData("::", Answer.UncutBatch)]
     public async Task An_answer_comes_from_the_address_that_received_the_request(string bound, Answer kind)
     {
         const int NoChecksum = 11;
         using var socket = Bind(bound);
-        if (kind == Answer.UncutTrain)
+        if (kind == Answer.UncutBatch)
         {
             // The kernel refuses segmentation for a socket without checksums.
             socket.Socket.SetRawSocketOption(1, NoChecksum, BitConverter.GetBytes(1));
@@ -64,7 +64,7 @@ public sealed class AnyAddressSpec : IDisposable
     }
 
     [LinuxSocketFact]
-    public async Task A_coalesced_train_has_its_local_address()
+    public async Task A_coalesced_batch_has_its_local_address()
     {
         using var socket = Bind("0.0.0.0");
         var answering = new Answering(socket, _ => { });
@@ -72,7 +72,7 @@ public sealed class AnyAddressSpec : IDisposable
         foreach (var address in new[] { "127.0.0.3", "127.0.0.2" })
         {
             using var client = UdpSocket.Connect(new IPEndPoint(IPAddress.Parse(address), socket.LocalEndPoint.Port), Buffers, 65_507);
-            Assert.Equal(SocketError.Success, ((IDatagramSocket)client).SendTrain(new byte[10 * Segment], Segment, socket.LocalEndPoint.Serialize(), out _));
+            Assert.Equal(SocketError.Success, ((IDatagramSocket)client).SendBatch(new byte[10 * Segment], Segment, socket.LocalEndPoint.Serialize(), out _));
             var local = (await answering.Next(10)).Distinct().Single();
             Assert.Equal(new IPAddress(BitConverter.GetBytes((uint)local.First)), IPAddress.Parse(address));
         }
@@ -112,9 +112,9 @@ public sealed class AnyAddressSpec : IDisposable
         to.Buffer.Span[..to.Size].CopyTo(path.Buffer.Span);
 
         Assert.NotEqual(SocketError.Success, socket.SendTo([1], path));
-        Assert.NotEqual(SocketError.Success, ((IDatagramSocket)socket).SendTrain(new byte[3 * Segment], Segment, path, out var sent));
+        Assert.NotEqual(SocketError.Success, ((IDatagramSocket)socket).SendBatch(new byte[3 * Segment], Segment, path, out var sent));
         Assert.Equal(0, sent);
-        Assert.Equal(SocketError.Success, ((IDatagramSocket)socket).SendTrain(new byte[3 * Segment], Segment, to, out sent));
+        Assert.Equal(SocketError.Success, ((IDatagramSocket)socket).SendBatch(new byte[3 * Segment], Segment, to, out sent));
         Assert.Equal(3 * Segment, sent);
     }
 
@@ -135,8 +135,8 @@ public sealed class AnyAddressSpec : IDisposable
         var error = kind switch
         {
             Answer.Datagram => socket.SendTo(answer, path.Source),
-            Answer.GatheredTrain => Gathered(socket, path, answer, out sent),
-            _ => socket.SendTrain(answer.AsSpan(), Segment, path.Source, out sent),
+            Answer.GatheredBatch => Gathered(socket, path, answer, out sent),
+            _ => socket.SendBatch(answer.AsSpan(), Segment, path.Source, out sent),
         };
         Assert.Equal((SocketError.Success, answer.Length), (error, sent));
     }
@@ -147,7 +147,7 @@ public sealed class AnyAddressSpec : IDisposable
         byte[] torn = [.. answer];
         Assert.True(parts.TryAdd(500, answer.AsMemory(500, 4_200)));
         torn.AsSpan(500, 4_200).Clear();
-        return socket.SendTrain(torn, parts, Segment, path.Source, out sent);
+        return socket.SendBatch(torn, parts, Segment, path.Source, out sent);
     }
 
     private static Socket Connect(string address, UdpSocket to)

@@ -6,7 +6,7 @@ using ActorUdp.Sockets.Linux;
 
 namespace ActorUdp.Specs.Transport.Sockets;
 
-/// <summary>Batch calls that are interrupted, incomplete or refused, and calls that receive several trains.</summary>
+/// <summary>Batch calls that are interrupted, incomplete or refused, and calls that receive several batches.</summary>
 public sealed class BatchCallsSpec : IDisposable
 {
     private const int Segment = 1_000;
@@ -32,7 +32,7 @@ public sealed class BatchCallsSpec : IDisposable
         Push(_calls.Errors, Interrupted, Interrupted);
         Assert.Equal(SocketError.Success, sender.SendTo([1, 2, 3], Address(receiver)));
         Push(_calls.Errors, Interrupted);
-        Assert.Equal(SocketError.Success, sender.SendTrain(Bytes(2_500).AsSpan(), Segment, Address(receiver), out var sent));
+        Assert.Equal(SocketError.Success, sender.SendBatch(Bytes(2_500).AsSpan(), Segment, Address(receiver), out var sent));
 
         Assert.Equal(2_500, sent);
         Assert.Equal([[1, 2, 3], .. Bytes(2_500).Chunk(Segment)], Taken(receiver).Select(d => d.Bytes));
@@ -44,7 +44,7 @@ public sealed class BatchCallsSpec : IDisposable
     {
         var socket = Bind();
         socket.Start(new Recorder());
-        var receiver = new TrainReceiver(_calls);
+        var receiver = new BatchReceiver(_calls);
         var thread = Environment.CurrentManagedThreadId;
         List<Exception> thrown = [];
         socket.Dispose();
@@ -70,12 +70,12 @@ public sealed class BatchCallsSpec : IDisposable
         (_calls.SegmentError, _calls.RefusedSegment) = (InputOutput, 0);
         for (var i = 0; i < 3; i++)
         {
-            Assert.Equal(SocketError.Success, sender.SendTrain(Bytes(2_500).AsSpan(), i == 0 ? Segment : 10, Address(receiver), out var sent));
+            Assert.Equal(SocketError.Success, sender.SendBatch(Bytes(2_500).AsSpan(), i == 0 ? Segment : 10, Address(receiver), out var sent));
             Assert.Equal(2_500, sent);
         }
         var parts = new DatagramParts();
         Assert.True(parts.TryAdd(0, Bytes(5_000)));
-        Assert.Equal(SocketError.Success, sender.SendTrain(new byte[5_000], parts, Segment, Address(receiver), out _));
+        Assert.Equal(SocketError.Success, sender.SendBatch(new byte[5_000], parts, Segment, Address(receiver), out _));
 
         Assert.Equal([SystemErrors.ToSocketError(InputOutput)], _refusals);
         Assert.Equal(1, _calls.Segmented);
@@ -90,7 +90,7 @@ public sealed class BatchCallsSpec : IDisposable
         IDatagramSocket sender = Connect(receiver);
         (_calls.SegmentError, _calls.RefusedSegment) = (SystemErrors.MessageSize, Segment);
         foreach (var segment in new[] { Segment, Segment, Segment - 1, Segment + 1 })
-            Assert.Equal(SocketError.Success, sender.SendTrain(Bytes(2_500).AsSpan(), segment, Address(receiver), out _));
+            Assert.Equal(SocketError.Success, sender.SendBatch(Bytes(2_500).AsSpan(), segment, Address(receiver), out _));
         Assert.Equal([SocketError.MessageSize], _refusals);
 
         // A refused call is repeated, because ICMP causes the same error once.
@@ -100,13 +100,13 @@ public sealed class BatchCallsSpec : IDisposable
     }
 
     [LinuxSocketFact]
-    public void A_partly_sent_train_continues_where_it_stopped()
+    public void A_partly_sent_batch_continues_where_it_stopped()
     {
         var receiver = Bind();
         IDatagramSocket sender = Connect(receiver);
         (_calls.SegmentError, _calls.RefusedSegment, _calls.MaximumMessages) = (InputOutput, 0, 4);
         Push(_calls.Errors, Interrupted);
-        Assert.Equal(SocketError.Success, sender.SendTrain(Bytes(9_500).AsSpan(), Segment, Address(receiver), out var sent));
+        Assert.Equal(SocketError.Success, sender.SendBatch(Bytes(9_500).AsSpan(), Segment, Address(receiver), out var sent));
 
         Assert.Equal(9_500, sent);
         Assert.Equal([4, 4, 2], _calls.Counts);
@@ -124,7 +124,7 @@ public sealed class BatchCallsSpec : IDisposable
         var failing = new FailingAfter(3, error);
         IDatagramSocket sender = Connect(receiver, failing);
 
-        Assert.Equal(expected, sender.SendTrain(Bytes(9_500).AsSpan(), Segment, Address(receiver), out var sent));
+        Assert.Equal(expected, sender.SendBatch(Bytes(9_500).AsSpan(), Segment, Address(receiver), out var sent));
 
         Assert.Equal(3 * Segment, sent);
         Assert.Equal(Bytes(9_500).Chunk(Segment).Take(3), Taken(receiver).Select(d => d.Bytes));
@@ -141,7 +141,7 @@ public sealed class BatchCallsSpec : IDisposable
         (_calls.SegmentError, _calls.RefusedSegment, _calls.BatchError) = (InputOutput, 0, error);
 
         for (var i = 0; i < 3; i++)
-            Assert.Equal(SocketError.Success, sender.SendTrain(Bytes(2_500).AsSpan(), Segment, Address(receiver), out _));
+            Assert.Equal(SocketError.Success, sender.SendBatch(Bytes(2_500).AsSpan(), Segment, Address(receiver), out _));
 
         byte[][] sent = [.. Bytes(2_500).Chunk(Segment)];
         Assert.Equal([.. sent, .. sent, .. sent], Taken(receiver).Select(d => d.Bytes));
@@ -159,10 +159,10 @@ public sealed class BatchCallsSpec : IDisposable
         var expected = new List<(byte[] Bytes, int Port, LocalAddress Local)>();
         for (var i = 0; i < 40; i++)
         {
-            // One datagram is long, and one message is a train. The kernel doesn't coalesce datagrams of different senders.
+            // One datagram is long, and one message is a batch. The kernel doesn't coalesce datagrams of different senders.
             IDatagramSocket sender = senders[i % senders.Length];
             var bytes = Bytes(i == 13 ? 40_000 : 100 + i);
-            sender.SendTrain(bytes.AsSpan(), i == 22 ? 50 : bytes.Length, Address(receiver), out _);
+            sender.SendBatch(bytes.AsSpan(), i == 22 ? 50 : bytes.Length, Address(receiver), out _);
             var local = new LocalAddress(BitConverter.ToUInt32([127, 0, 0, (byte)((i % senders.Length) + 1)]), 0, 0);
             expected.AddRange(bytes.Chunk(i == 22 ? 50 : bytes.Length).Select(d => (d, sender.LocalEndPoint.Port, local)));
         }
@@ -170,23 +170,23 @@ public sealed class BatchCallsSpec : IDisposable
 
         Assert.Equal(expected, taken, (a, b) => a.Bytes.AsSpan().SequenceEqual(b.Bytes) && (a.Port, a.Local) == (b.Port, b.Local));
         Assert.Equal(40, _calls.Counts.Sum());
-        Assert.Equal(TrainReceiver.MaximumTrains, _calls.Counts.Max());
+        Assert.Equal(BatchReceiver.MaximumBatches, _calls.Counts.Max());
         Assert.InRange(_calls.Counts.Count, 5, 14);
     }
 
     [LinuxSocketFact]
-    public void A_socket_that_is_rarely_readable_receives_one_train_per_call()
+    public void A_socket_that_is_rarely_readable_receives_one_batch_per_call()
     {
         var receiver = Bind();
         IDatagramSocket sender = Connect(receiver);
         var handler = new Recorder();
         receiver.Start(handler);
-        var trains = new TrainReceiver(_calls);
+        var batches = new BatchReceiver(_calls);
         for (var i = 0; i < 3; i++)
         {
             sender.SendTo([(byte)i], Address(receiver));
-            trains.Polls += 2;
-            receiver.Drain(trains);
+            batches.Polls += 2;
+            receiver.Drain(batches);
         }
         Assert.Equal([[0], [1], [2]], handler.Datagrams.Select(d => d.Bytes));
         Assert.Equal([1, 1, 1], _calls.Counts);
@@ -200,16 +200,16 @@ public sealed class BatchCallsSpec : IDisposable
         sender.SendTo([7], Address(receiver));
         var handler = new Recorder();
         receiver.Start(handler);
-        var trains = new TrainReceiver(_calls);
+        var batches = new BatchReceiver(_calls);
         Push(_calls.Errors, Interrupted, 111, Interrupted, 113);
-        receiver.Drain(trains);
+        receiver.Drain(batches);
 
         Assert.Equal([SocketError.ConnectionRefused, SocketError.HostUnreachable], handler.Errors);
         Assert.Equal([7], Assert.Single(handler.Datagrams).Bytes);
         Assert.Null(handler.Cause);
 
         Push(_calls.Errors, 9);
-        receiver.Drain(trains);
+        receiver.Drain(batches);
         Assert.Equal(SocketError.OperationAborted, Assert.IsType<SocketException>(handler.Cause).SocketErrorCode);
     }
 
@@ -222,16 +222,16 @@ public sealed class BatchCallsSpec : IDisposable
         Connect(receiver).SendTo([7], Address(receiver));
         var handler = new Recorder();
         receiver.Start(handler);
-        var trains = new TrainReceiver(_calls);
+        var batches = new BatchReceiver(_calls);
         Push(_calls.Errors, error);
-        receiver.Drain(trains);
+        receiver.Drain(batches);
 
         Assert.Null(handler.Cause);
         Assert.Equal([7], Assert.Single(handler.Datagrams).Bytes);
 
         Push(_calls.Errors, [.. Enumerable.Repeat(error, 2_000)]);
         while (_calls.Errors.Count > 0 && handler.Cause is null)
-            receiver.Drain(trains);
+            receiver.Drain(batches);
         Assert.Equal(SystemErrors.ToSocketError(error), Assert.IsType<SocketException>(handler.Cause).SocketErrorCode);
     }
 
@@ -275,15 +275,15 @@ public sealed class BatchCallsSpec : IDisposable
     {
         var handler = new Recorder();
         socket.Start(handler);
-        var trains = new TrainReceiver(_calls);
+        var batches = new BatchReceiver(_calls);
         _calls.MaximumMessages = int.MaxValue;
         _calls.Counts.Clear();
         int before;
         do
         {
             before = handler.Datagrams.Count;
-            trains.Polls++;
-            socket.Drain(trains);
+            batches.Polls++;
+            socket.Drain(batches);
         }
         while (handler.Datagrams.Count > before);
 

@@ -16,13 +16,13 @@ public sealed class DatagramInboxSpec
     [Fact]
     public void Datagrams_stay_in_order_and_keep_their_paths()
     {
-        var train = Train(30_000);
+        var batch = Batch(30_000);
         Assert.True(_inbox.TryEnqueue([1, 2, 3], null, _socket, _first));
         Assert.True(_inbox.TryEnqueue([], null, _socket, _first));
-        Assert.True(_inbox.TryEnqueue(train.Memory.AsSpan(1_000, 1_000), train, _socket, _second));
-        Assert.True(_inbox.TryEnqueue(train.Memory.AsSpan(2_000, 500), train, _socket, _second));
+        Assert.True(_inbox.TryEnqueue(batch.Memory.AsSpan(1_000, 1_000), batch, _socket, _second));
+        Assert.True(_inbox.TryEnqueue(batch.Memory.AsSpan(2_000, 500), batch, _socket, _second));
         Assert.True(_inbox.TryEnqueue([4], null, _socket, _second));
-        train.Release();
+        batch.Release();
 
         Next([1, 2, 3], _first);
         Next([], _first);
@@ -62,16 +62,16 @@ public sealed class DatagramInboxSpec
     [Fact]
     public void Receive_buffers_count_in_full_and_if_they_do_not_fit_the_datagram_is_copied()
     {
-        ReceiveBuffer[] trains = [.. Enumerable.Range(0, 5).Select(_ => Train(60_000))];
-        foreach (var train in trains)
+        ReceiveBuffer[] batches = [.. Enumerable.Range(0, 5).Select(_ => Batch(60_000))];
+        foreach (var batch in batches)
         {
-            Assert.True(_inbox.TryEnqueue(train.Memory.AsSpan(0, 100), train, _socket, _first));
-            train.Release();
+            Assert.True(_inbox.TryEnqueue(batch.Memory.AsSpan(0, 100), batch, _socket, _first));
+            batch.Release();
         }
 
         // Three of 64 KiB are all that fits into 200,000 bytes.
         Assert.Equal(3, _pool.Outstanding);
-        for (var i = 0; i < trains.Length; i++)
+        for (var i = 0; i < batches.Length; i++)
         {
             Assert.True(_inbox.TryNext(out var datagram, out _));
             Assert.Equal(100, datagram.Length);
@@ -89,17 +89,17 @@ public sealed class DatagramInboxSpec
     {
         for (var half = 0; half < 2; half++)
         {
-            var train = Train(60_000);
-            _inbox.TryEnqueue(train.Memory.AsSpan(0, 100), train, _socket, _first);
-            _inbox.TryEnqueue(train.Memory.AsSpan(100, 100), train, _socket, _first);
-            train.Release();
+            var batch = Batch(60_000);
+            _inbox.TryEnqueue(batch.Memory.AsSpan(0, 100), batch, _socket, _first);
+            _inbox.TryEnqueue(batch.Memory.AsSpan(100, 100), batch, _socket, _first);
+            batch.Release();
             for (var i = 0; i < (half == 0 ? 1 : taken); i++)
                 _inbox.TryNext(out _, out _);
         }
         _inbox.Close();
         Assert.Equal(0, _pool.Outstanding);
 
-        var late = Train(60_000);
+        var late = Batch(60_000);
         Assert.True(_inbox.TryEnqueue(late.Memory.AsSpan(0, 100), late, _socket, _first));
         late.Release();
         Assert.False(_inbox.TryNext(out _, out _));
@@ -134,7 +134,7 @@ public sealed class DatagramInboxSpec
         Assert.Throws<InvalidOperationException>(buffer.Release);
     }
 
-    // Alternates between single datagrams and trains. Each datagram is five bytes long.
+    // Alternates between single datagrams and batches. Each datagram is five bytes long.
     private void Produce(DatagramInbox inbox, byte producer, int count)
     {
         for (var i = 0; i < count;)
@@ -156,7 +156,7 @@ public sealed class DatagramInboxSpec
         }
     }
 
-    private ReceiveBuffer Train(int length)
+    private ReceiveBuffer Batch(int length)
     {
         var buffer = _pool.Rent();
         buffer.Used = length;

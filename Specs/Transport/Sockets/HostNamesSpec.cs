@@ -51,7 +51,7 @@ public sealed class HostNamesSpec
         string claimed, string? current, bool avoidsCurrent, string expected)
     {
         var network = new FaultyNetwork { Names = _ => Task.FromResult<IPAddress[]>([IPAddress.Parse("198.51.100.1")]) };
-        var hint = new Hint(IPAddress.Parse(claimed), Uid: 7);
+        var hint = new AddressHint(IPAddress.Parse(claimed), Uid: 7);
 
         var next = await HostNames.Resolve(
             network, V4, new PeerAddress("peer.test", 1), current is null ? null : IPAddress.Parse(current), avoidsCurrent, hint);

@@ -7,7 +7,7 @@ namespace ActorUdp.Specs.Transport.Sockets;
 /// <summary>Systems that refuse socket options, as qemu, gVisor and macOS do with some of them.</summary>
 public sealed class RefusedOptionsSpec
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(60);
 
     [Theory]
     [InlineData("on", "127.0.0.1")]
@@ -66,10 +66,10 @@ public sealed class RefusedOptionsSpec
         IDatagramSocket socket = node.Udp.Core.Listener;
 
         Assert.Equal(SocketError.MessageSize, socket.SendTo(new byte[1_301], to));
-        Assert.Equal(SocketError.MessageSize, socket.SendTrain(new byte[3_000].AsSpan(), 1_301, to, out _));
-        Assert.Equal(SocketError.Success, socket.SendTrain(new byte[3_000].AsSpan(), 1_300, to, out _));
+        Assert.Equal(SocketError.MessageSize, socket.SendBatch(new byte[3_000].AsSpan(), 1_301, to, out _));
+        Assert.Equal(SocketError.Success, socket.SendBatch(new byte[3_000].AsSpan(), 1_300, to, out _));
 
-        Assert.Equal(1_300, (await peer.ReceiveAsync().WaitAsync(_patience)).Buffer.Length);
+        Assert.Equal(1_300, (await peer.ReceiveAsync().WaitAsync(_timeLimit)).Buffer.Length);
         options.Failed.Subscribe(failed => reported.Add(failed.Effect));
         Assert.Single(reported.ToArray(), effect => effect.Contains("IP fragments", StringComparison.Ordinal));
     }
@@ -118,13 +118,13 @@ public sealed class RefusedOptionsSpec
         using var other = new TcpClient();
         await other.ConnectAsync((IPEndPoint)listener.LocalEndpoint);
         var options = new Refusing(SocketError.ProtocolOption);
-        using var path = new StreamSocket(
-            await Accepting.NextAsync(listener.Server), new ReceivePool(), TimeProvider.System, _patience, _patience, options);
+        using var path = new TcpDatagramSocket(
+            await Accepting.NextAsync(listener.Server), new ReceivePool(), TimeProvider.System, _timeLimit, _timeLimit, options);
 
         Assert.Equal(SocketError.Success, path.SendTo([7], path.Remote));
 
-        var received = new byte[StreamSocket.LengthSize + 1];
-        await other.GetStream().ReadExactlyAsync(received).AsTask().WaitAsync(_patience);
+        var received = new byte[TcpDatagramSocket.LengthSize + 1];
+        await other.GetStream().ReadExactlyAsync(received).AsTask().WaitAsync(_timeLimit);
         Assert.Equal([1, 0, 7], received);
     }
 
@@ -137,7 +137,7 @@ public sealed class RefusedOptionsSpec
 
         using var connection = connections.Open(new(IPAddress.Loopback, port), 1, 7, state => first.TrySetResult(state));
 
-        Assert.Equal(IdleState.Opened, await first.Task.WaitAsync(_patience));
+        Assert.Equal(IdleState.Opened, await first.Task.WaitAsync(_timeLimit));
     }
 
     private static FaultyNetwork NetworkWith(SocketOptions options) =>

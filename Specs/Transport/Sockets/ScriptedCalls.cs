@@ -14,7 +14,7 @@ internal sealed unsafe class ScriptedCalls : SystemCalls
     /// <summary>The largest number of messages per call.</summary>
     public int MaximumMessages { get; set; } = int.MaxValue;
 
-    /// <summary>The error for trains with datagrams of at least <see cref="RefusedSegment"/> bytes.</summary>
+    /// <summary>The error for batches with datagrams of at least <see cref="RefusedSegment"/> bytes.</summary>
     public int SegmentError { get; set; }
 
     public int RefusedSegment { get; set; } = int.MaxValue;

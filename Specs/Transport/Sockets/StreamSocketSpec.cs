@@ -7,10 +7,10 @@ namespace ActorUdp.Specs.Transport.Sockets;
 /// <summary>Datagrams over a TCP connection.</summary>
 public sealed class StreamSocketSpec : IAsyncLifetime
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(20);
 
     private readonly ReceivePool _pool = new();
-    private StreamSocket _path = null!;
+    private TcpDatagramSocket _path = null!;
     private Socket _other = null!;
 
     public async Task InitializeAsync()
@@ -20,7 +20,7 @@ public sealed class StreamSocketSpec : IAsyncLifetime
         listener.Listen();
         _other = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         await _other.ConnectAsync(listener.LocalEndPoint!);
-        _path = new StreamSocket(await Accepting.NextAsync(listener), _pool, TimeProvider.System, _patience, _patience);
+        _path = new TcpDatagramSocket(await Accepting.NextAsync(listener), _pool, TimeProvider.System, _timeLimit, _timeLimit);
     }
 
     public async Task DisposeAsync()
@@ -40,12 +40,12 @@ public sealed class StreamSocketSpec : IAsyncLifetime
             BitConverter.TryWriteBytes(datagram, ++sent);
             Assert.True(sent < 10_000, "The other end reads nothing, so the memory must be limited.");
         }
-        var received = new byte[StreamSocket.LengthSize + datagram.Length];
+        var received = new byte[TcpDatagramSocket.LengthSize + datagram.Length];
         for (var i = 0; i < sent; i++)
         {
             await Receive(received);
             Assert.Equal(datagram.Length, BitConverter.ToUInt16(received));
-            Assert.Equal(i, BitConverter.ToInt32(received, StreamSocket.LengthSize));
+            Assert.Equal(i, BitConverter.ToInt32(received, TcpDatagramSocket.LengthSize));
         }
         Assert.Equal(SocketError.Success, _path.SendTo(datagram, _path.Remote));
     }
@@ -74,7 +74,7 @@ public sealed class StreamSocketSpec : IAsyncLifetime
 
         await _other.SendAsync(System.Text.Encoding.ASCII.GetBytes(text.PadRight(ushort.MaxValue, 'x')));
 
-        await handler.Stopped.WaitAsync(_patience);
+        await handler.Stopped.WaitAsync(_timeLimit);
         Assert.Equal(SocketError.OperationAborted, _path.SendTo(new byte[24], _path.Remote));
     }
 
@@ -92,7 +92,7 @@ public sealed class StreamSocketSpec : IAsyncLifetime
             {
                 var other = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
                 await other.ConnectAsync(listener.LocalEndPoint!);
-                floods.Add(new Flood(other, new StreamSocket(await Accepting.NextAsync(listener), _pool, TimeProvider.System, _patience, _patience)));
+                floods.Add(new Flood(other, new TcpDatagramSocket(await Accepting.NextAsync(listener), _pool, TimeProvider.System, _timeLimit, _timeLimit)));
             }
             floods.ForEach(flood => flood.Start());
 
@@ -106,9 +106,9 @@ public sealed class StreamSocketSpec : IAsyncLifetime
 
     private static byte[] Framed(int size)
     {
-        var framed = new byte[StreamSocket.LengthSize + size];
+        var framed = new byte[TcpDatagramSocket.LengthSize + size];
         BitConverter.TryWriteBytes(framed, (ushort)size);
-        BitConverter.TryWriteBytes(framed.AsSpan(StreamSocket.LengthSize), PacketHeader.Magic);
+        BitConverter.TryWriteBytes(framed.AsSpan(TcpDatagramSocket.LengthSize), PacketHeader.Magic);
         return framed;
     }
 
@@ -116,14 +116,14 @@ public sealed class StreamSocketSpec : IAsyncLifetime
     {
         for (var received = 0; received < buffer.Length;)
         {
-            var length = await _other.ReceiveAsync(buffer.AsMemory(received)).AsTask().WaitAsync(_patience);
+            var length = await _other.ReceiveAsync(buffer.AsMemory(received)).AsTask().WaitAsync(_timeLimit);
             Assert.NotEqual(0, length);
             received += length;
         }
     }
 
     /// <summary>A connection whose next datagram arrives before the last one is processed.</summary>
-    private sealed class Flood(Socket other, StreamSocket path) : IDatagramHandler, IDisposable
+    private sealed class Flood(Socket other, TcpDatagramSocket path) : IDatagramHandler, IDisposable
     {
         private volatile int _batches;
 

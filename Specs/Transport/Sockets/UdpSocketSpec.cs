@@ -29,15 +29,15 @@ public sealed class UdpSocketSpec : IDisposable
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task A_train_arrives_as_separate_datagrams(bool batches, bool isUnix)
+    public async Task A_batch_arrives_as_separate_datagrams(bool batches, bool isUnix)
     {
         using var receiver = UdpSocket.Bind(Any(isUnix), Buffers(batches), 65_507);
         using var sender = UdpSocket.Connect(receiver.LocalEndPoint, Buffers(batches), 65_507);
         var recorder = Recorder.On(receiver);
 
-        Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendTrain(Bytes(2_500), 1_000, Address(receiver), out _));
-        Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendTrain(Bytes(3_000), 1_000, Address(receiver), out _));
-        Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendTrain(Bytes(10), 1_000, Address(receiver), out _));
+        Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendBatch(Bytes(2_500), 1_000, Address(receiver), out _));
+        Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendBatch(Bytes(3_000), 1_000, Address(receiver), out _));
+        Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendBatch(Bytes(10), 1_000, Address(receiver), out _));
 
         byte[][] expected = [.. Cut(Bytes(2_500), 1_000), .. Cut(Bytes(3_000), 1_000), Bytes(10)];
         foreach (var datagram in expected)
@@ -64,63 +64,63 @@ public sealed class UdpSocketSpec : IDisposable
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task A_train_arrives_with_its_parts(bool batches, bool isUnix)
+    public async Task A_batch_arrives_with_its_parts(bool batches, bool isUnix)
     {
         using var receiver = UdpSocket.Bind(Any(isUnix), Buffers(batches), 65_507);
         using var sender = UdpSocket.Connect(receiver.LocalEndPoint, Buffers(batches), 65_507);
         var recorder = Recorder.On(receiver);
-        var train = Bytes(60_000);
+        var batch = Bytes(60_000);
 
         foreach (var segment in new[] { 60_000, 25_000 })
         {
             var parts = new DatagramParts();
-            var torn = Torn(train, parts, [(20, 9_000), (9_100, 30_000), (41_000, 18_996)]);
-            Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendTrain(torn, parts, segment, Address(receiver), out var sent));
-            Assert.Equal(train.Length, sent);
+            var torn = Torn(batch, parts, [(20, 9_000), (9_100, 30_000), (41_000, 18_996)]);
+            Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendBatch(torn, parts, segment, Address(receiver), out var sent));
+            Assert.Equal(batch.Length, sent);
         }
-        foreach (var datagram in Cut(train, 60_000).Concat(Cut(train, 25_000)))
+        foreach (var datagram in Cut(batch, 60_000).Concat(Cut(batch, 25_000)))
             Assert.Equal(datagram, (await recorder.Next()).Bytes);
     }
 
     [LinuxSocketFact]
-    public async Task Without_segmentation_a_train_is_sent_separately_with_its_parts()
+    public async Task Without_segmentation_a_batch_is_sent_separately_with_its_parts()
     {
         const int NoChecksum = 11;
         using var receiver = UdpSocket.Bind(_anyPort, Buffers(true), 65_507);
         using var sender = UdpSocket.Connect(receiver.LocalEndPoint, Buffers(true), 65_507);
         var recorder = Recorder.On(receiver);
         sender.Socket.SetRawSocketOption(1, NoChecksum, BitConverter.GetBytes(1));
-        var train = Bytes(20_000);
+        var batch = Bytes(20_000);
         var parts = new DatagramParts();
-        var torn = Torn(train, parts, [(100, 12_000)]);
+        var torn = Torn(batch, parts, [(100, 12_000)]);
 
-        Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendTrain(torn, parts, 9_000, Address(receiver), out var sent));
+        Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendBatch(torn, parts, 9_000, Address(receiver), out var sent));
 
-        Assert.Equal(train.Length, sent);
-        foreach (var datagram in Cut(train, 9_000))
+        Assert.Equal(batch.Length, sent);
+        foreach (var datagram in Cut(batch, 9_000))
             Assert.Equal(datagram, (await recorder.Next()).Bytes);
     }
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task The_longest_train_arrives_completely(bool batches, bool isUnix)
+    public async Task The_longest_batch_arrives_completely(bool batches, bool isUnix)
     {
         using var receiver = UdpSocket.Bind(Any(isUnix), Buffers(batches), 65_507);
         using var sender = UdpSocket.Bind(Any(isUnix), Buffers(batches), 65_507);
         var recorder = Recorder.On(receiver);
         const int Segment = 1_023;
-        var train = Bytes(IDatagramSocket.MaximumTrainSegments * Segment);
+        var batch = Bytes(IDatagramSocket.MaximumBatchSegments * Segment);
 
         var sent = 0;
         SocketError error;
-        while ((error = ((IDatagramSocket)sender).SendTrain(train.AsSpan(sent), Segment, Address(receiver), out var accepted)) == SocketError.WouldBlock)
+        while ((error = ((IDatagramSocket)sender).SendBatch(batch.AsSpan(sent), Segment, Address(receiver), out var accepted)) == SocketError.WouldBlock)
         {
             // A unix socket has room for only ten datagrams.
             sent += accepted;
             Assert.True(isUnix);
         }
         Assert.Equal(SocketError.Success, error);
-        foreach (var datagram in Cut(train, Segment))
+        foreach (var datagram in Cut(batch, Segment))
             Assert.Equal(datagram, (await recorder.Next()).Bytes);
     }
 
@@ -304,11 +304,11 @@ public sealed class UdpSocketSpec : IDisposable
         using var four = UdpSocket.Connect(new IPEndPoint(IPAddress.Loopback, receiver.LocalEndPoint.Port), Buffers(batches), 65_507);
         var recorder = Recorder.On(receiver);
 
-        ((IDatagramSocket)six).SendTrain(Bytes(2_100), 1_000, Address(receiver), out _);
+        ((IDatagramSocket)six).SendBatch(Bytes(2_100), 1_000, Address(receiver), out _);
         Assert.Equal(1_000, (await recorder.Next()).Bytes.Length);
         Assert.Equal(1_000, (await recorder.Next()).Bytes.Length);
         Assert.Equal(six.LocalEndPoint, await recorder.NextOfLength(100));
-        ((IDatagramSocket)four).SendTrain(Bytes(2_100), 2_000, Address(receiver), out _);
+        ((IDatagramSocket)four).SendBatch(Bytes(2_100), 2_000, Address(receiver), out _);
         Assert.Equal(2_000, (await recorder.Next()).Bytes.Length);
         var source = await recorder.NextOfLength(100);
         Assert.Equal(four.LocalEndPoint.Port, source.Port);
@@ -324,9 +324,9 @@ public sealed class UdpSocketSpec : IDisposable
         var recorder = Recorder.On(receiver);
 
         Assert.Equal(SocketError.MessageSize, sender.SendTo(Bytes(65_508), Address(receiver)));
-        Assert.Equal(SocketError.MessageSize, ((IDatagramSocket)sender).SendTrain(Bytes(65_508), 65_508, Address(receiver), out var sent));
+        Assert.Equal(SocketError.MessageSize, ((IDatagramSocket)sender).SendBatch(Bytes(65_508), 65_508, Address(receiver), out var sent));
         Assert.Equal(0, sent);
-        Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendTrain(Bytes(300), 100, Address(receiver), out sent));
+        Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendBatch(Bytes(300), 100, Address(receiver), out sent));
 
         Assert.Equal(300, sent);
         Assert.Equal(100, (await recorder.Next()).Bytes.Length);
@@ -365,7 +365,7 @@ public sealed class UdpSocketSpec : IDisposable
         sender.Socket.SetRawSocketOption(1, NoChecksum, BitConverter.GetBytes(1));
         for (var i = 0; i < 3; i++)
         {
-            Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendTrain(Bytes(2_500), 1_000, Address(receiver), out var sent));
+            Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendBatch(Bytes(2_500), 1_000, Address(receiver), out var sent));
             Assert.Equal(2_500, sent);
         }
         for (var i = 0; i < 3; i++)
@@ -386,7 +386,7 @@ public sealed class UdpSocketSpec : IDisposable
         socket.Dispose();
 
         Assert.Equal(SocketError.OperationAborted, socket.SendTo([1], address));
-        Assert.Equal(SocketError.OperationAborted, ((IDatagramSocket)socket).SendTrain(Bytes(3_000), 1_000, address, out _));
+        Assert.Equal(SocketError.OperationAborted, ((IDatagramSocket)socket).SendBatch(Bytes(3_000), 1_000, address, out _));
     }
 
     private static IPEndPoint Any(bool isUnix) => Node.NewAddress(isUnix).UnixPath is { } path ? new UnixEndPoint(path) : _anyPort;
@@ -402,19 +402,19 @@ public sealed class UdpSocketSpec : IDisposable
         return bytes;
     }
 
-    /// <summary>Moves the runs from the train to the parts.</summary>
-    private static byte[] Torn(byte[] train, DatagramParts parts, (int Offset, int Length)[] runs)
+    /// <summary>Moves the runs from the batch to the parts.</summary>
+    private static byte[] Torn(byte[] batch, DatagramParts parts, (int Offset, int Length)[] runs)
     {
-        byte[] torn = [.. train];
+        byte[] torn = [.. batch];
         foreach ((var offset, var length) in runs)
         {
-            Assert.True(parts.TryAdd(offset, train.AsMemory(offset, length).ToArray()));
+            Assert.True(parts.TryAdd(offset, batch.AsMemory(offset, length).ToArray()));
             torn.AsSpan(offset, length).Clear();
         }
         return torn;
     }
 
-    private static IEnumerable<byte[]> Cut(byte[] train, int segment) => train.Chunk(segment);
+    private static IEnumerable<byte[]> Cut(byte[] batch, int segment) => batch.Chunk(segment);
 
     /// <summary>An error stays in front of all datagrams until a receive without a peek takes it.</summary>
     /// <param name="peer">Null: the socket isn't connected.</param>
@@ -460,7 +460,7 @@ public sealed class UdpSocketSpec : IDisposable
 
     private sealed class Recorder : IDatagramHandler
     {
-        private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
+        private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(30);
 
         private readonly Channel<(byte[] Bytes, IPEndPoint Source)> _datagrams = Channel.CreateUnbounded<(byte[], IPEndPoint)>();
         private readonly Channel<SocketError> _errors = Channel.CreateUnbounded<SocketError>();
@@ -477,9 +477,9 @@ public sealed class UdpSocketSpec : IDisposable
             return recorder;
         }
 
-        public Task<(byte[] Bytes, IPEndPoint Source)> Next() => _datagrams.Reader.ReadAsync().AsTask().WaitAsync(_patience);
+        public Task<(byte[] Bytes, IPEndPoint Source)> Next() => _datagrams.Reader.ReadAsync().AsTask().WaitAsync(_timeLimit);
 
-        public Task<SocketError> NextError() => _errors.Reader.ReadAsync().AsTask().WaitAsync(_patience);
+        public Task<SocketError> NextError() => _errors.Reader.ReadAsync().AsTask().WaitAsync(_timeLimit);
 
         public async Task<IPEndPoint> NextOfLength(int length)
         {

@@ -35,7 +35,7 @@ internal sealed class Departure(LocalNode local, Leave<IActorRef> leave)
         AddSteps(Shards, LeaveStep.AskWhoStays, total);
         AddSteps(Singletons, LeaveStep.AwaitOlder, total);
         AddSteps(CoordinatedShutdown.PhaseClusterExiting, LeaveStep.BecomeExiting);
-        AddSteps(Relays, LeaveStep.Linger, total);
+        AddSteps(Relays, LeaveStep.KeepReplicator, total);
     }
 
     /// <summary>Waits for a task during a shutdown, as long as the grace period allows.</summary>

@@ -61,7 +61,7 @@ internal sealed class LeavingNode(
 
     public bool ProxiesAwaitExit => _proxiesAwaitExit;
 
-    public bool CanAskLate => singletons.Own.All(manager => MailboxFilter.Of(manager.Actor) is { IsAside: false });
+    public bool CanAskLate => singletons.Own.All(manager => MailboxFilter.Of(manager.Actor) is { IsBypassed: false });
 
     public bool IsProxyHolding => filters.All<ProxyFilter>().Any(proxy => proxy.AwaitsHandOver);
 
@@ -87,9 +87,9 @@ internal sealed class LeavingNode(
     {
         _regions = [.. filters.All<RegionFilter>()];
         _regionRoles = [.. _regions.Where(region => region.ShardActors.Any()).Select(region => region.Relay.Role)];
-        foreach (var region in _regions.Where(region => !region.IsAside))
+        foreach (var region in _regions.Where(region => !region.IsBypassed))
             region.Relay.Arm();
-        foreach (var proxy in filters.All<ProxyFilter>().Where(proxy => !proxy.IsAside))
+        foreach (var proxy in filters.All<ProxyFilter>().Where(proxy => !proxy.IsBypassed))
             proxy.Relay.Arm();
     }
 
@@ -150,9 +150,9 @@ internal sealed class LeavingNode(
 
     private IEnumerable<Rank<Member>> RanksOf(string? role, Func<Member, bool> includes)
     {
-        var hosts = filters.All<NodeFilter>().SelectMany(node => node.Hosts).ToHashSet();
+        var homes = filters.All<NodeFilter>().SelectMany(node => node.Homes).ToHashSet();
         return members.WithRole(role).Where(includes).Order(Member.AgeOrdering)
-            .Select(member => new Rank<Member>(member, CourseOf(member), hosts.Contains(member)));
+            .Select(member => new Rank<Member>(member, CourseOf(member), homes.Contains(member)));
     }
 
     private MemberCourse CourseOf(Member member) => member.Status switch

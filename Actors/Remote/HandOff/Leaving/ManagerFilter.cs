@@ -10,7 +10,7 @@ internal sealed class ManagerFilter(
     Filters filters, IActorRef manager, Leave<IActorRef> leave, Membership members, Neighbours neighbours, LossReports reports)
     : MailboxFilter(filters, manager)
 {
-    private readonly Families<IActorRef> _families = ActorInternals.Watch();
+    private readonly ActorTrees<IActorRef> _trees = ActorInternals.Watch();
     private readonly Intakes _intakes = new(reports, mayPause: true);
     private IEnumerable<Address> _silent = [];
     private HandOver? _handOver;
@@ -36,7 +36,7 @@ internal sealed class ManagerFilter(
             return;
         var now = Now.Value;
         var silent = _silent.FirstOrDefault();
-        if (MayWait && !_handOver!.IsOver(isConfirmed: silent is null, _families.Look(Singleton, now), now))
+        if (MayWait && !_handOver!.IsOver(isConfirmed: silent is null, _trees.Look(Singleton, now), now))
         {
             foreach (var singleton in Singleton)
                 _intakes.Limit(singleton, _handOver.End, now);

@@ -7,7 +7,7 @@ namespace ActorUdp.Remote.HandOff;
 internal sealed class Membership(LocalNode local) : IOwnMember
 {
     private volatile Member[] _last = [];
-    private volatile bool _hasHurried;
+    private volatile bool _hasSpedUpGossip;
 
     public Cluster Cluster => field ??= Cluster.Get(local.System);
 
@@ -32,7 +32,7 @@ internal sealed class Membership(LocalNode local) : IOwnMember
 
     public bool IsExiting => Cluster.SelfMember.Status == MemberStatus.Exiting;
 
-    public bool HasHurried => _hasHurried;
+    public bool HasSpedUpGossip => _hasSpedUpGossip;
 
     public bool LeavesInOrder => IsUp || (HasLeft && !Cluster.IsTerminated);
 
@@ -93,7 +93,7 @@ internal sealed class Membership(LocalNode local) : IOwnMember
     /// <param name="withNews">Members that are about to change their own status.</param>
     public void Gossip(IEnumerable<Member> withNews)
     {
-        _hasHurried |= Leaves && !IsExiting;
+        _hasSpedUpGossip |= Leaves && !IsExiting;
         var state = Cluster.State;
         var daemon = local.System.ActorSelection(FailoverInternals.ClusterDaemon);
         var changing = withNews.ToHashSet();

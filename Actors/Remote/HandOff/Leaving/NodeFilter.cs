@@ -9,16 +9,16 @@ internal sealed class NodeFilter(Filters filters, IActorRef self, Leave<IActorRe
     : MailboxFilter(filters, self)
 {
     // The singleton is null for the announcement of an exit.
-    private readonly Dictionary<(Address Host, string? Singleton), (IActorRef Sender, Task Held)> _open = [];
+    private readonly Dictionary<(Address Home, string? Singleton), (IActorRef Sender, Task Held)> _open = [];
 
     // The members that wait until this node has seen their removal.
     private readonly Dictionary<Address, IActorRef> _exited = [];
     private long _gossipAt = long.MinValue;
-    private volatile ImmutableList<Member> _hosts = [];
-    private volatile ImmutableList<Member> _lateHosts = [];
+    private volatile ImmutableList<Member> _homes = [];
+    private volatile ImmutableList<Member> _lateHomes = [];
 
     /// <summary>The members that have announced their exit, and aren't exiting yet. Any thread.</summary>
-    public IEnumerable<Member> Hosts => _hosts.Where(host => host.Equals(members.Find(host.Address)));
+    public IEnumerable<Member> Homes => _homes.Where(home => home.Equals(members.Find(home.Address)));
 
     protected override bool IsWaiting => _open.Count + _exited.Count > 0;
 
@@ -26,7 +26,7 @@ internal sealed class NodeFilter(Filters filters, IActorRef self, Leave<IActorRe
     private bool ExitsFirst => leave.IsReadyToExit && singletons.Managers.Any() && members.Find(members.Cluster.SelfAddress) is not null;
 
     /// <summary>Whether a member will say when each of its singletons stops. Any thread.</summary>
-    public bool AsksLate(Member host) => _lateHosts.Contains(host);
+    public bool AsksLate(Member home) => _lateHomes.Contains(home);
 
     protected override bool Passes(in Envelope envelope)
     {
@@ -48,7 +48,7 @@ internal sealed class NodeFilter(Filters filters, IActorRef self, Leave<IActorRe
         foreach (var (question, (sender, held)) in _open.ToArray())
         {
             var isAnnouncement = question.Singleton is null;
-            var isOutdated = isAnnouncement ? members.Find(question.Host) is null : !members.IsMember(question.Host);
+            var isOutdated = isAnnouncement ? members.Find(question.Home) is null : !members.IsMember(question.Home);
             var waits = !held.IsCompleted || (isAnnouncement && ExitsFirst);
             if (waits && !isOutdated)
                 continue;
@@ -86,31 +86,31 @@ internal sealed class NodeFilter(Filters filters, IActorRef self, Leave<IActorRe
 
     private bool TryNoteExit(string question, IActorRef sender)
     {
-        if (members.Find(members.AddressOf(sender)) is not { } host || _hosts.Contains(host))
+        if (members.Find(members.AddressOf(sender)) is not { } home || _homes.Contains(home))
             return false;
         var asksLate = question == LeaveQuestions.Exits;
-        _hosts = [.. Hosts, host];
+        _homes = [.. Homes, home];
         if (asksLate)
-            _lateHosts = [.. _lateHosts.Intersect(_hosts), host];
-        _open[(host.Address, null)] = (sender, asksLate ? Task.CompletedTask : HoldProxies(host.Address, singleton: null));
+            _lateHomes = [.. _lateHomes.Intersect(_homes), home];
+        _open[(home.Address, null)] = (sender, asksLate ? Task.CompletedTask : HoldProxies(home.Address, singleton: null));
         return true;
     }
 
     private bool TryHoldNow(string question, IActorRef sender)
     {
-        var host = members.AddressOf(sender);
-        if (!question.StartsWith(LeaveQuestions.HoldNow, StringComparison.Ordinal) || !members.IsMember(host))
+        var home = members.AddressOf(sender);
+        if (!question.StartsWith(LeaveQuestions.HoldNow, StringComparison.Ordinal) || !members.IsMember(home))
             return false;
         var singleton = question[LeaveQuestions.HoldNow.Length..];
-        if (_open.ContainsKey((host, singleton)))
+        if (_open.ContainsKey((home, singleton)))
             return false;
-        _open[(host, singleton)] = (sender, HoldProxies(host, singleton));
+        _open[(home, singleton)] = (sender, HoldProxies(home, singleton));
         return true;
     }
 
-    private Task HoldProxies(Address host, string? singleton) => Task.WhenAll(Filters.All<ProxyFilter>().Select(proxy =>
+    private Task HoldProxies(Address home, string? singleton) => Task.WhenAll(Filters.All<ProxyFilter>().Select(proxy =>
     {
-        var request = new ProxyFilter.HostLeaves(host, singleton, new());
+        var request = new ProxyFilter.HomeLeaves(home, singleton, new());
         proxy.Self.Tell(request, ActorRefs.NoSender);
         return request.Done.Task;
     }));

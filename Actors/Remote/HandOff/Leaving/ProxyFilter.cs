@@ -14,13 +14,13 @@ internal sealed class ProxyFilter(
     private const long SearchInterval = 50 * MonotonicNanos.PerMillisecond, GossipInterval = 6 * SearchInterval;
 
     private readonly ProxyHold _hold = new();
-    private readonly List<HostLeaves> _requests = [];
+    private readonly List<HomeLeaves> _requests = [];
 
     // For each node that leaves: whether it still waits for this proxy.
     private readonly Dictionary<Address, bool> _leaving = [];
     private volatile bool _isHolding;
 
-    // Whether the last known host has left in order. After a crash, the singleton only returns when the margin is over.
+    // Whether the last known home has left in order. After a crash, the singleton only returns when the margin is over.
     private volatile bool _isHandedOver;
     private bool _isFencing, _holdsForSingleton;
     private long _searchAt = long.MinValue, _gossipAt = long.MaxValue;
@@ -92,25 +92,25 @@ internal sealed class ProxyFilter(
             return;
         var now = Now;
         var singleton = State.Singleton;
-        var host = singleton is null ? null : members.AddressOf(singleton);
+        var home = singleton is null ? null : members.AddressOf(singleton);
         var next = Successor();
-        var state = host is null ? SingletonHost.Unknown
-            : !_leaving.ContainsKey(host) ? SingletonHost.Stays
-            : next is not null && !members.IsStuck && !WaitsForMargin(host) ? SingletonHost.Leaves : SingletonHost.IsStuck;
-        var hostWaits = state == SingletonHost.Leaves && _leaving[host!];
-        _hold.Update(state, Held.Count, isNeeded: hostWaits && Filters.All<RegionFilter>().Any(region => region.IsDraining), now);
+        var state = home is null ? SingletonHome.Unknown
+            : !_leaving.ContainsKey(home) ? SingletonHome.Stays
+            : next is not null && !members.IsStuck && !WaitsForMargin(home) ? SingletonHome.Leaves : SingletonHome.IsStuck;
+        var homeWaits = state == SingletonHome.Leaves && _leaving[home!];
+        _hold.Update(state, Held.Count, isNeeded: homeWaits && Filters.All<RegionFilter>().Any(region => region.IsDraining), now);
         (_isStale, _last) = (false, singleton ?? _last);
-        if (state != SingletonHost.Unknown)
-            _isHandedOver = state != SingletonHost.Stays;
+        if (state != SingletonHome.Unknown)
+            _isHandedOver = state != SingletonHome.Stays;
         var holds = _hold.IsHolding && next is not null;
         if (!holds)
             EndHold(hasSingleton: singleton is not null);
         _isHolding = holds;
 
         // A proxy forgets the singleton of an exiting node, but its last messages may still be on their way.
-        var mustFence = state == SingletonHost.Leaves || holds;
+        var mustFence = state == SingletonHome.Leaves || holds;
         var fenced = mustFence && _last is not null ? members.AddressOf(_last) : null;
-        _requests.RemoveAll(request => request.Host != fenced && request.Done.TrySetResult());
+        _requests.RemoveAll(request => request.Home != fenced && request.Done.TrySetResult());
         if (_isHolding && _requests.Count > 0 && !_isFencing)
         {
             _isFencing = true;
@@ -123,7 +123,7 @@ internal sealed class ProxyFilter(
         }
 
         // After Cluster.Leave, the shutdown only begins when all members know. Until then, their proxies wait.
-        if (_isHolding && now.Value >= _gossipAt && host == members.Cluster.SelfAddress
+        if (_isHolding && now.Value >= _gossipAt && home == members.Cluster.SelfAddress
             && !singletons.Running.Any(one => ActorInternals.HasWorkOutsideMailbox(one.Singleton)))
         {
             _gossipAt = now.Value + GossipInterval;
@@ -137,11 +137,11 @@ internal sealed class ProxyFilter(
         _requests.ForEach(request => request.Done.TrySetResult());
     }
 
-    protected override bool PassesAside(in Envelope envelope)
+    protected override bool PassesWhenBypassed(in Envelope envelope)
     {
         switch (envelope.Message)
         {
-            case HostLeaves request:
+            case HomeLeaves request:
                 request.Done.TrySetResult();
                 return false;
             case OfSingleton marked:
@@ -154,12 +154,12 @@ internal sealed class ProxyFilter(
 
     private bool MaySendTo(string singleton) => _last is null || _last.Path.ToStringWithoutAddress() == singleton;
 
-    /// <summary>Callers would wait for seconds of gossip. So the host must have asked for that, or this node must have the long waits.</summary>
-    private bool HoldsWhileLeaving(Member host)
+    /// <summary>Callers would wait for seconds of gossip. So the home must have asked for that, or this node must have the long waits.</summary>
+    private bool HoldsWhileLeaving(Member home)
     {
-        if (_leaving.ContainsKey(host.Address))
+        if (_leaving.ContainsKey(home.Address))
             return true;
-        return leave.WaitsLong && !Filters.All<NodeFilter>().Any(node => node.AsksLate(host));
+        return leave.WaitsLong && !Filters.All<NodeFilter>().Any(node => node.AsksLate(home));
     }
 
     private bool OnControl(object message)
@@ -168,12 +168,12 @@ internal sealed class ProxyFilter(
         _isStale |= _leaving.Count > 0;
         switch (message)
         {
-            case HostLeaves { Singleton: { } path } request when !MaySendTo(path):
+            case HomeLeaves { Singleton: { } path } request when !MaySendTo(path):
                 request.Done.TrySetResult();
                 return false;
-            case HostLeaves request:
+            case HomeLeaves request:
                 _requests.Add(request);
-                OnStep(request.Host, waits: request.Singleton is null);
+                OnStep(request.Home, waits: request.Singleton is null);
                 return false;
             case ActorIdentity { MessageId: Fence }:
                 _isFencing = false;
@@ -210,19 +210,19 @@ internal sealed class ProxyFilter(
     {
         (_leaving[node], _isStale) = (waits, true);
 
-        // At the exit of the previous host, the proxy forgets the singleton, even if that is already the next one.
-        var isHost = _last is not null && members.AddressOf(_last) == node;
-        _isHandedOver |= isHost;
-        if (!_hold.IsActive || isHost)
+        // At the exit of the previous home, the proxy forgets the singleton, even if that is already the next one.
+        var isHome = _last is not null && members.AddressOf(_last) == node;
+        _isHandedOver |= isHome;
+        if (!_hold.IsActive || isHome)
             _hold.OnStep(Now.Plus(waits ? leave.Budget.Total : 0));
     }
 
     /// <summary>
-    /// Whether a host with Akka alone will hand over to a node that leaves, too. The singleton is then gone for long, so each
+    /// Whether a home with Akka alone will hand over to a node that leaves, too. The singleton is then gone for long, so each
     /// request should reach it while it still runs.
     /// </summary>
-    private bool WaitsForMargin(Address host) => peers.Find(host) is { Snapshot.IsPlain: true }
-        && members.WithRole(relay.Role).Where(member => member.Address != host).Min(Member.AgeOrdering) is { } next
+    private bool WaitsForMargin(Address home) => peers.Find(home) is { Snapshot.UsesAkkaRemote: true }
+        && members.WithRole(relay.Role).Where(member => member.Address != home).Min(Member.AgeOrdering) is { } next
         && _leaving.ContainsKey(next.Address);
 
     private Address? Successor() => members.WithRole(relay.Role)
@@ -251,5 +251,5 @@ internal sealed class ProxyFilter(
     }
 
     /// <summary>A node will hand over one singleton, or all (null). It is done when this proxy's messages have arrived there.</summary>
-    public sealed record HostLeaves(Address Host, string? Singleton, TaskCompletionSource Done) : IFilterMessage;
+    public sealed record HomeLeaves(Address Home, string? Singleton, TaskCompletionSource Done) : IFilterMessage;
 }

@@ -16,7 +16,7 @@ internal sealed class ReplicatorFilter(Filters filters, IActorRef replicator, Le
     protected override bool Passes(in Envelope envelope)
     {
         var isEnd = envelope.Message is ClusterEvent.MemberRemoved && members.Cluster.IsTerminated;
-        if (!isEnd || !leave.Lingers)
+        if (!isEnd || !leave.KeepsReplicator)
             return true;
         Hold(envelope);
         return false;
@@ -24,7 +24,7 @@ internal sealed class ReplicatorFilter(Filters filters, IActorRef replicator, Le
 
     protected override void Poll()
     {
-        if (!leave.Lingers)
+        if (!leave.KeepsReplicator)
             ReleaseHeld();
     }
 }

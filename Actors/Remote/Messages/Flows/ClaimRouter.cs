@@ -40,7 +40,7 @@ internal sealed class ClaimRouter(
     {
         _now = now.Value;
         var route = link.Route;
-        var uid = route.State == RouteState.Plain ? ulong.MaxValue : route.IsConnected ? link.Connection.RemoteUid : 0;
+        var uid = route.State == RouteState.AkkaRemote ? ulong.MaxValue : route.IsConnected ? link.Connection.RemoteUid : 0;
         if (uid != _atAddress.Uid)
             _atAddress = (uid, now.Value);
         _givesUp = work.HasFlag(RouteWork.GiveUp);
@@ -54,7 +54,7 @@ internal sealed class ClaimRouter(
     /// <summary>Moves the messages of a peer that belong elsewhere. Called before its snapshot is published.</summary>
     public void MoveMessages(RemotePeer peer, MonotonicNanos now)
     {
-        var isPublished = peer.Snapshot.IsConnected && ReferenceEquals(peer.Snapshot.Terms, link.Connection.Terms);
+        var isPublished = peer.Snapshot.IsConnected && ReferenceEquals(peer.Snapshot.Parameters, link.Connection.Parameters);
         if (link.Route.IsConnected && !isPublished)
             EndFlows(peer);
         var before = peer.StandIn;
@@ -85,7 +85,7 @@ internal sealed class ClaimRouter(
     /// <summary>Tells a peer's queue how its messages for each process travel. Called before they leave.</summary>
     public void Decide(RemotePeer peer)
     {
-        var mayLeave = link.Route.IsConnected || link.Route.State == RouteState.Plain;
+        var mayLeave = link.Route.IsConnected || link.Route.State == RouteState.AkkaRemote;
         if (mayLeave && peer.OverflowQueue.Processes.Count > 0)
             peer.OverflowQueue.Processes.Decide(WayFrom(peer));
     }
@@ -109,7 +109,7 @@ internal sealed class ClaimRouter(
     {
         if (_atAddress.Uid == claimant.Uid)
             return new() { HasAddress = true };
-        var otherAnswers = link.Route.State == RouteState.Plain || (link.Route.Responds && link.Connection.Epoch != 0);
+        var otherAnswers = link.Route.State == RouteState.AkkaRemote || (link.Route.Responds && link.Connection.Epoch != 0);
         var since = waiting.SinceOf(claimant) ?? _now;
         return new()
         {
@@ -122,7 +122,7 @@ internal sealed class ClaimRouter(
     }
 
     private bool IsOverdue(Claimant claimant, long since) =>
-        HasFailedFor(claimant) || _now - since >= (PrefersAddress(claimant) ? ClaimRule.DialPatience : ClaimRule.Grace);
+        HasFailedFor(claimant) || _now - since >= (PrefersAddress(claimant) ? ClaimRule.DialTimeout : ClaimRule.Grace);
 
     // A process that has answered the dial is about to be connected.
     private bool MayUseFlow(Claimant claimant, long since) =>
@@ -138,10 +138,10 @@ internal sealed class ClaimRouter(
 
         // A port that has accepted a connection may be a proxy's, so it only doubles the time.
         if (link.SecondPath.IsPortOpen)
-            return waited >= 2 * ClaimRule.DialPatience;
+            return waited >= 2 * ClaimRule.DialTimeout;
         var hasTriedTcp = link.Route.WasMissing || !local.HasTcp;
         var isRefused = hasTriedTcp && link.Waits.Unavailable is { IsRefusal: true };
-        return isRefused || waited >= ClaimRule.DialPatience;
+        return isRefused || waited >= ClaimRule.DialTimeout;
     }
 
     /// <summary>Whether the dial is likely to succeed late.</summary>

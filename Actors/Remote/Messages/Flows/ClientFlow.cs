@@ -51,7 +51,7 @@ internal sealed class ClientFlow(LocalNode local, RemotePeer peer, Claimant clai
         }
         else
         {
-            link.Connection.Hurry();
+            link.Connection.RequestImmediateAck();
         }
     }
 

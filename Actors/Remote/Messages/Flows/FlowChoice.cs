@@ -60,7 +60,7 @@ internal sealed class FlowChoice(RemotePeers peers, PassiveConnections passive)
     // Whether a message of the application waits in a lane until it is known who answers at the address.
     private static bool AwaitsAnswer(RemotePeer? peer, int lane)
     {
-        if (peer is not { Snapshot: { IsConnected: false, IsPlain: false } })
+        if (peer is not { Snapshot: { IsConnected: false, UsesAkkaRemote: false } })
             return false;
         return lane != LaneIds.Control && peer.OverflowQueue.CountOf(lane) > 0;
     }

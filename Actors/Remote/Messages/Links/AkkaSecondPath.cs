@@ -37,7 +37,7 @@ internal sealed class AkkaSecondPath(
     private IDisposable? _checked;
 
     // The connection that carries the path beside UDP.
-    private ITrainCarrier? _carrier;
+    private IBatchConnection? _connection;
 
     public override RouteFacts Facts => Node is not { Peers: [_, ..] } node ? default : new()
     {
@@ -57,17 +57,17 @@ internal sealed class AkkaSecondPath(
     // With Akka's own TLS settings, a failed handshake can end a node. An answer that is only overdue is no reason to risk one.
     public override bool StartsLate => _local.Tls is { Node.DialsTls: true, Node.HasMode: false };
 
-    // Only trains count. As Akka's messages, datagrams would make it dial again, and are slower than UDP.
+    // Only batches count. As Akka's messages, datagrams would make it dial again, and are slower than UDP.
     public override bool IsOpen
     {
         get
         {
-            if (_carrier is not { HasEnded: false } && SystemBeside is { } system)
+            if (_connection is not { HasEnded: false } && SystemBeside is { } system)
             {
-                _carrier = socket.Carriers.Find(system);
-                Beside = _carrier is null ? null : PathTo(system);
+                _connection = socket.Connections.Find(system);
+                Beside = _connection is null ? null : PathTo(system);
             }
-            return _carrier is { HasEnded: false };
+            return _connection is { HasEnded: false };
         }
     }
 
@@ -113,7 +113,7 @@ internal sealed class AkkaSecondPath(
 
     /// <summary>Whether the node gets Akka's <c>connection-timeout</c>, although its UDP port may be closed.</summary>
     private bool MayAnswer => _expectedSince is { } since
-        && Services.Clock.Now.Value - since < Math.Min(_local.Patience.Answer, _local.Tls is null ? LongestSilence : long.MaxValue)
+        && Services.Clock.Now.Value - since < Math.Min(_local.Timeouts.Answer, _local.Tls is null ? LongestSilence : long.MaxValue)
         && !(departed.LeftAt(Link.Peer) > since);
 
     /// <summary>An answer has arrived at this node's supervisor: whether an actor exists. Any thread.</summary>
@@ -163,7 +163,7 @@ internal sealed class AkkaSecondPath(
     /// <summary>Lets Akka connect. Its connection is open when it has written a message, so the answer doesn't matter.</summary>
     public override void Open()
     {
-        if (SystemBeside is not { } system || !socket.Carriers.AreOffered)
+        if (SystemBeside is not { } system || !socket.Connections.AreOffered)
             return;
 
         // Akka would warn about a port that is closed, and gate the address.
@@ -254,7 +254,7 @@ internal sealed class AkkaSecondPath(
             _expectedSince = now.Value;
         if (wasOpen)
             Link.Dialing.OnMissing(Link.Connection, isRefused: false, now);
-        if (!Link.IsRemoved && Link.Route.State != RouteState.Plain)
+        if (!Link.IsRemoved && Link.Route.State != RouteState.AkkaRemote)
             Ask(peers, isPassive: true);
     }
 
@@ -321,23 +321,23 @@ internal sealed class AkkaSecondPath(
             Link.Dialing.OnMissing(Link.Connection, isRefused: result.IsClosed && !AllowsUdp, now);
 
         // While messages use Akka's remoting, an answer wouldn't follow all of them.
-        if (result.Runs && Link.Route.State != RouteState.Plain)
+        if (result.Runs && Link.Route.State != RouteState.AkkaRemote)
             Ask(Node.Candidates, isPassive: false);
         else
             Keep(null);
-        if (Node.Candidates.ToArray() is [var only] && (result.HasTransport || HasAcceptedTrains(only.Address)))
+        if (Node.Candidates.ToArray() is [var only] && (result.HasTransport || HasAcceptedBatches(only.Address)))
             UseEarly(PathTo(only.Address), now);
     }
 
     /// <summary>
-    /// Whether the system has accepted trains since the oldest question was asked. That shows as much as an answer. Its Akka
+    /// Whether the system has accepted batches since the oldest question was asked. That shows as much as an answer. Its Akka
     /// may write that to the dead connection of an earlier process.
     /// </summary>
-    private bool HasAcceptedTrains(Address system)
+    private bool HasAcceptedBatches(Address system)
     {
-        if (!_open.TryPeek(out var oldest) || socket.Carriers.Find(system) is not { IsDialed: true } carrier)
+        if (!_open.TryPeek(out var oldest) || socket.Connections.Find(system) is not { IsDialed: true } connection)
             return false;
-        return !oldest.Carriers.Contains(carrier);
+        return !oldest.Connections.Contains(connection);
     }
 
     // Akka connects, shakes hands and asks. Each step takes as long as the check's own connection.
@@ -396,8 +396,8 @@ internal sealed class AkkaSecondPath(
         // each node, so the answer about it shows who answers.
         foreach (var peer in peers)
         {
-            question.Carriers.Add(socket.Carriers.Find(peer.Address));
-            using var behindMessages = peer.PlainLock.EnterScope();
+            question.Connections.Add(socket.Connections.Find(peer.Address));
+            using var behindMessages = peer.AkkaRemoteLock.EnterScope();
             UdpActorRef[] actors = [socket.SupervisorAt(peer.Address), refs.ActorAt(peer.Address, RemotingInternals.Guardian)];
             var questionsToActors = Array.ConvertAll(actors, actor => (new Identify($"{question.Id} {actor.Path}"), actor));
             akka.Ask(peer.Address, _local.Core.Supervisor, questionsToActors);
@@ -450,7 +450,7 @@ internal sealed class AkkaSecondPath(
             + "Its log says whether it refuses this node's certificate";
 
         // Akka's next attempt may only fail at its connection-timeout.
-        _local.Refused.Add(Link.Peer, Link.IsRequested, text, longer: _local.Patience.Answer + _local.Patience.Gate);
+        _local.Refused.Add(Link.Peer, Link.IsRequested, text, longer: _local.Timeouts.Answer + _local.Timeouts.Gate);
     }
 
     private ArrivalPath PathTo(Address system) => new(socket, new ActorAddress(socket.SupervisorAt(system)));
@@ -470,6 +470,6 @@ internal sealed class AkkaSecondPath(
         public HashSet<Address> Empty { get; } = [];
 
         /// <summary>The connections that Akka had to the systems before it was asked.</summary>
-        public List<ITrainCarrier?> Carriers { get; } = [];
+        public List<IBatchConnection?> Connections { get; } = [];
     }
 }

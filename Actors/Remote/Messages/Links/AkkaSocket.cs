@@ -7,10 +7,10 @@ namespace ActorUdp.Remote.Messages;
 
 /// <summary>
 /// A "socket" whose datagrams travel through the connections of Akka's own remoting: in frames of their own if there is an
-/// <see cref="ITrainCarrier"/>, and otherwise as messages between the supervisors of both transports. Loss recovery and congestion
+/// <see cref="IBatchConnection"/>, and otherwise as messages between the supervisors of both transports. Loss recovery and congestion
 /// control work as over UDP, so a connection can change its path at any time. Sending is thread-safe.
 /// </summary>
-internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSocket, ITrainSocket
+internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSocket, IBatchSocket
 {
     public const string Supervisor = "actor-udp";
 
@@ -30,9 +30,9 @@ internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSoc
 
     public int DatagramSize => MaximumDatagram;
 
-    public bool IsStream => true;
+    public bool IsOverTcp => true;
 
-    public TrainCarriers Carriers { get; } = new();
+    public BatchConnections Connections { get; } = new();
 
     /// <summary>Whether a connection has left it since the last reset, after UDP had failed. Benchmarks check that.</summary>
     public bool WasNeeded { get; set; }
@@ -63,29 +63,29 @@ internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSoc
         _router.OnBatchEnd();
     }
 
-    public (IDatagramHandler Router, ActorAddress Source)? TryRoute(Address node, ITrainCarrier carrier)
+    public (IDatagramHandler Router, ActorAddress Source)? TryRoute(Address node, IBatchConnection connection)
     {
         if (_local.Core is not { Supervisor: not Nobody } core || !_local.AllowsTcp)
             return null;
         var source = new ActorAddress(SupervisorAt(node));
-        Carriers.OnArrival(source, carrier);
+        Connections.OnArrival(source, connection);
         return (core.Sockets.NewRouter(this), source);
     }
 
-    public SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to) => SendTrain(datagram, datagram.Length, to, out _);
+    public SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to) => SendBatch(datagram, datagram.Length, to, out _);
 
-    public SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+    public SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
     {
         sent = 0;
         var supervisor = (RemoteActorRef)((ActorAddress)to).Actor;
-        while (sent < train.Length)
+        while (sent < batch.Length)
         {
-            var rest = train[sent..];
+            var rest = batch[sent..];
             var first = rest[..Math.Min(segment, rest.Length)];
             if (first.Length > MaximumDatagram)
                 return SocketError.MessageSize;
             Sent++;
-            if (Carriers.TryWrite(rest, first.Length, (ActorAddress)to))
+            if (Connections.TryWrite(rest, first.Length, (ActorAddress)to))
             {
                 sent += rest.Length;
                 continue;
@@ -93,9 +93,9 @@ internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSoc
 
             // The answer is lost with its connection. A message would make Akka dial a node that may have no open port.
             // Until that dial fails, Akka wouldn't read the node's next connection.
-            if (Carriers.IsAnswer((ActorAddress)to))
+            if (Connections.IsAnswer((ActorAddress)to))
             {
-                sent = train.Length;
+                sent = batch.Length;
                 break;
             }
             if (!akka.TrySend(new Datagram(first.ToArray()), _local.Core.Supervisor, supervisor))

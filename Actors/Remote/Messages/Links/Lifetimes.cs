@@ -14,7 +14,7 @@ internal sealed class Lifetimes(LocalNode local, IPortChecker ports)
     public Lifetime OfNewProcess(RemotePeer peer, OutboundLink link)
     {
         var uid = link.Connection.RemoteUid;
-        var (after, closedAt) = (peer.AbsenceTimes.OnAllPaths, peer.AbsenceTimes.OnTcp);
+        var (after, closedAt) = (peer.NoProcessTimes.OnAllPaths, peer.NoProcessTimes.OnTcp);
         if ((LastProcessOf(peer, link) ?? _remembered.GetValueOrDefault(peer.Address)) is { } last)
             after = Math.Max(after, last.Uid == uid ? last.StartedAfter : last.HeardAt);
 

@@ -13,7 +13,7 @@ internal sealed class LinkFactory(
     private readonly Lifetimes _lifetimes = new(refs.Local, ports);
     private readonly ReachedPorts _reached = new();
 
-    public Patience Patience => refs.Local.Patience;
+    public PeerTimeouts Timeouts => refs.Local.Timeouts;
 
     public AkkaSocket Socket { get; } = new(refs, akka);
 

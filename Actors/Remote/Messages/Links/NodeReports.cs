@@ -14,7 +14,7 @@ internal sealed class NodeReports(
     public Rejection WhyGivenUp(RemotePeer peer, bool isRemovedMember) => true switch
     {
         _ when isRemovedMember => new(UnsentReason.NoAnswer, ReasonText.NodeRemoved) { IsKnown = true },
-        _ when HasShutDown(peer, within: local.Patience.Answer + local.Patience.Gate) =>
+        _ when HasShutDown(peer, within: local.Timeouts.Answer + local.Timeouts.Gate) =>
             new(UnsentReason.NoAnswer, ReasonText.NodeShutDown) { IsKnown = true },
         _ when peer.Reported.HasTlsFailed => new(UnsentReason.TlsFailed, ReasonText.NodeTlsFailed),
         _ when peer.Snapshot.Link!.Socket.AwaitsName =>
@@ -73,7 +73,7 @@ internal sealed class NodeReports(
 
         // A node that shuts down in order has stopped the recipients before.
         var isExpected = happened.Undelivered == UndeliveredReason.ClosedByPeer
-            && departed.HasLeft(LinkNameOf(peer), local.Patience.Gate);
+            && departed.HasLeft(LinkNameOf(peer), local.Timeouts.Gate);
         var losses = local.Services.Losses;
         if (isExpected)
             losses.Report(LogLevel.DebugLevel, problem, happened.Count);
@@ -134,6 +134,6 @@ internal sealed class NodeReports(
     private Action QuarantineOf(RemotePeer peer, ulong uid) => () => events.OnQuarantinedBy(peer.Address, AkkaUid.In(uid));
 
     private bool HasShutDown(RemotePeer peer, long within) => departed.HasLeft(LinkNameOf(peer), within)
-        || (departed.Farewells.HasLeft(peer.Name, within)
+        || (departed.AnnouncedShutdowns.HasLeft(peer.Name, within)
             && peer.Snapshot.Link!.Waits.Unavailable is { Reason: UnavailableReason.Refused });
 }

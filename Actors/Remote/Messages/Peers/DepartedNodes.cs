@@ -12,10 +12,10 @@ internal sealed class DepartedNodes(LocalNode local)
     private const int Maximum = 1_000;
 
     private readonly ConcurrentDictionary<PeerAddress, (long At, bool UsedTcp)> _left = new();
-    private DepartedNodes? _farewells;
+    private DepartedNodes? _announcedShutdowns;
 
     /// <summary>The same by the word of dialers. Anybody may claim a name, so it needs a second sign.</summary>
-    public DepartedNodes Farewells => LazyInitializer.EnsureInitialized(ref _farewells, () => new(local));
+    public DepartedNodes AnnouncedShutdowns => LazyInitializer.EnsureInitialized(ref _announcedShutdowns, () => new(local));
 
     public void Add(PeerAddress node, bool usedTcp = false)
     {
@@ -35,7 +35,7 @@ internal sealed class DepartedNodes(LocalNode local)
     /// A node that returns is reached over UDP at once, so the pause is short for one that needs TCP.
     /// </summary>
     public long? PausedUntil(PeerAddress node) => _left.TryGetValue(node, out var left)
-        ? left.At + (left.UsedTcp ? PeerRoute.AttemptInterval : 2 * local.Patience.Gate)
+        ? left.At + (left.UsedTcp ? PeerRoute.AttemptInterval : 2 * local.Timeouts.Gate)
         : null;
 
     /// <summary>Whether the node has left within a time in nanoseconds.</summary>

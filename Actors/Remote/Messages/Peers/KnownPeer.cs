@@ -17,7 +17,7 @@ internal abstract class KnownPeer(Address address, PeerProcess? process)
     /// <summary>The process whose flow the link uses; null if the link dials the address.</summary>
     public PeerProcess? Process => process;
 
-    public AbsenceTimes AbsenceTimes { get; } = new();
+    public NoProcessTimes NoProcessTimes { get; } = new();
 
     public PeerSnapshot Snapshot
     {

@@ -52,7 +52,7 @@ internal sealed record LastProcess(ulong Uid, long StartedAfter, long HeardAt);
 /// The last times at which no process ran at a peer's address. Whoever has asked before has ended. Only the sender's turn sets
 /// them.
 /// </summary>
-internal sealed class AbsenceTimes
+internal sealed class NoProcessTimes
 {
     /// <summary>When no path led to a process.</summary>
     public long OnAllPaths { get; set => field = Math.Max(field, value); } = PeerSnapshot.Never;
@@ -67,7 +67,7 @@ internal sealed class AbsenceTimes
     /// Whether a node without ActorUdp may get an answer. Its process is unknown, and may only have been cut off. So an earlier
     /// question only loses its answer in the time for which Akka would have gated the address.
     /// </summary>
-    public bool AdmitsPlain(Asker asker, long toldAt, long gate) =>
+    public bool AdmitsOverAkkaRemote(Asker asker, long toldAt, long gate) =>
         asker.Uid == 0 && toldAt > Math.Max(Gated, OnTcp) && asker.StartedBy >= OnAllPaths
         && (asker.StartedBy >= OnTcp || toldAt - OnTcp > gate);
 }

@@ -61,7 +61,7 @@ internal sealed class OverflowQueue(
     {
         // The queue of Akka's own remoting has no limit, so a record that only waits for a turn has none either.
         var known = peer.Snapshot;
-        var isForced = known.IsPlain || (lane == LaneIds.Control && CountOf(lane) < ControlReserve);
+        var isForced = known.UsesAkkaRemote || (lane == LaneIds.Control && CountOf(lane) < ControlReserve);
         var shared = limits.Share(record);
         refusal = record.IsSystemMessage && known.RefusesSystemMessages
             ? new(UnsentReason.QueueFull, "too many system messages already wait for this node")
@@ -283,7 +283,7 @@ internal sealed class OverflowQueue(
         }
     }
 
-    protected override void SendPlain(in Waiting<OutboundWireRecord> waiting)
+    protected override void SendOverAkkaRemote(in Waiting<OutboundWireRecord> waiting)
     {
         var record = waiting.Message;
         if (WayOf(record) != ProcessWay.Address)
@@ -292,7 +292,7 @@ internal sealed class OverflowQueue(
             return;
         }
         if (record.Asker is { } asker
-            && !peer.AbsenceTimes.AdmitsPlain(asker, waiting.Since, local.Patience.Gate))
+            && !peer.NoProcessTimes.AdmitsOverAkkaRemote(asker, waiting.Since, local.Timeouts.Gate))
         {
             Drop(waiting, Rejection.AskerEnded);
             return;

@@ -16,7 +16,7 @@ internal sealed record PeerSnapshot
 
     public RouteState State { get; init; } = RouteState.Asked;
 
-    public ConnectionTerms Terms { get; init; } = ConnectionTerms.None;
+    public ConnectionParameters Parameters { get; init; } = ConnectionParameters.None;
 
     /// <summary>Where datagrams over UDP are sent; null before the host name is resolved.</summary>
     public IPEndPoint? EndPoint { get; init; }
@@ -63,7 +63,7 @@ internal sealed record PeerSnapshot
     public bool IsFirstDial => Incarnation is null && Link?.Waits.Unavailable is null;
 
     /// <summary>Whether Akka's own remoting carries the messages.</summary>
-    public bool IsPlain => State == RouteState.Plain;
+    public bool UsesAkkaRemote => State == RouteState.AkkaRemote;
 
     /// <summary>Set if the path over UDP carries little, and loses much.</summary>
     public Throttle? Throttle => State == RouteState.Udp ? Link?.Connection.Throttle : null;

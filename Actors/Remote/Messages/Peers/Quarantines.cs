@@ -45,7 +45,7 @@ internal sealed class Quarantines(LocalNode local, RemotePeers peers, AkkaCalls 
     /// <summary>Quarantines a process here, and in Akka's own remoting. Without a UID, Akka only gates the address.</summary>
     public void Begin(Address address, int? uid)
     {
-        var announcer = uid is null || peers.Find(address) is { Snapshot.IsPlain: true } ? null : Announcer;
+        var announcer = uid is null || peers.Find(address) is { Snapshot.UsesAkkaRemote: true } ? null : Announcer;
         if (announcer is not null)
             events.BeginQuarantine();
 

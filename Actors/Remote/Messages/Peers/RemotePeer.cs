@@ -60,7 +60,7 @@ internal sealed class RemotePeer : KnownPeer
     public ReportedFacts Reported => Owner.Checked(_reported);
 
     /// <summary>Taken while a message is passed to Akka's own remoting, so that the question about the node follows it.</summary>
-    public Lock PlainLock { get; } = new();
+    public Lock AkkaRemoteLock { get; } = new();
 
     /// <summary>
     /// Taken while a record begins to wait, and while waiting ones move to another peer. So none overtakes those that move.
@@ -93,7 +93,7 @@ internal sealed class RemotePeer : KnownPeer
             var known = Snapshot;
             if (known.IsConnected)
                 return known.IsSilent;
-            return known is { IsPlain: false, Link.Waits.Unavailable: not null } && Now - known.WaitedAt < Recently;
+            return known is { UsesAkkaRemote: false, Link.Waits.Unavailable: not null } && Now - known.WaitedAt < Recently;
         }
     }
 
@@ -178,7 +178,7 @@ internal sealed class RemotePeer : KnownPeer
         var known = Snapshot;
         var waits = HasUnserialized || HasWaiting;
         if (!known.IsConnected)
-            return waits && (known.IsPlain || Array.Exists(Dialers, dialer => dialer.Connection.HeardAt.Value >= Now - Recently));
+            return waits && (known.UsesAkkaRemote || Array.Exists(Dialers, dialer => dialer.Connection.HeardAt.Value >= Now - Recently));
         if (known is not { Responds: true, Link: { Connection.State: OutboundState.Established } link })
             return false;
         return includes(link) && (waits || !link.Connection.IsDrained);

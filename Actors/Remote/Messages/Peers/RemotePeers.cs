@@ -72,7 +72,7 @@ internal sealed class RemotePeers(LocalNode local, DepartedNodes departed, DeadL
     private RemotePeer Create(Address address, Introducer? introducer, PeerProcess? process)
     {
         var peer = new RemotePeer(local, address, introducer, process, Turns, CreateQueue);
-        peer.AbsenceTimes.OnAllPaths = departed.LeftAt(peer.Name) ?? PeerSnapshot.Never;
+        peer.NoProcessTimes.OnAllPaths = departed.LeftAt(peer.Name) ?? PeerSnapshot.Never;
         return peer;
     }
 

@@ -61,7 +61,7 @@ internal sealed class WaitingMessages(
     public bool MayAnswer => peer.Snapshot is { IsPortClosed: false } known && (known.Answers || known.IsFirstDial);
 
     /// <summary>A limit that the user has set counts all that waits, so it allows no objects.</summary>
-    public bool MayHaveObjects => MayAnswer && !HasOwnLimit && !peer.Snapshot.IsPlain;
+    public bool MayHaveObjects => MayAnswer && !HasOwnLimit && !peer.Snapshot.UsesAkkaRemote;
 
     /// <summary>Whether the objects that wait may stay. Otherwise, each one must fit into the budget.</summary>
     public bool KeepsObjects =>
@@ -125,7 +125,7 @@ internal sealed class WaitingMessages(
     }
 
     /// <summary>Returns why one more object can't wait behind the others; null if it can.</summary>
-    public Rejection? RefusalOfObject() => peer.Snapshot.IsPlain || memory.HasHeapFor(this, size: 0)
+    public Rejection? RefusalOfObject() => peer.Snapshot.UsesAkkaRemote || memory.HasHeapFor(this, size: 0)
         ? null
         : new(UnsentReason.QueueFull, "too many messages already wait for this node, and this process's memory is nearly full");
 
@@ -166,7 +166,7 @@ internal sealed class WaitingMessages(
     public OutboundWireRecord Shrink(in OutboundWireRecord record, int lane)
     {
         var known = peer.Snapshot;
-        if (known.IsPlain || lane == LaneIds.Control)
+        if (known.UsesAkkaRemote || lane == LaneIds.Control)
             return record;
         var own = known.IsPortClosed ? local.Limits.ForClosedPorts : Limit;
         var isShort = Bytes <= own / PartWithObjects && memory.Bytes <= memory.Budget.Limit / PartWithObjects;

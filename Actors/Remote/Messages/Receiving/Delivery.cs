@@ -12,7 +12,7 @@ internal sealed class Delivery(
     InboundPeer peer, MessageReceiver receiver, RemoteRefs refs, MessageEncoder encoder, ITraces? traces, ITestLinks? testLinks)
 {
     // Only Terminated waits for markers, which contains one path. Flow control doesn't count messages that wait.
-    private const int MaximumSetAside = 4 << 10;
+    private const int MaximumHeldForMarker = 4 << 10;
 
     private readonly LocalNode _local = refs.Local;
     private readonly TemporaryActors _temporary = new(refs, peer.AskerAt);
@@ -30,8 +30,8 @@ internal sealed class Delivery(
         {
             var message = isInTurn ? DeserializeInTurn(type, payload) : Deserialize(type, payload);
             var from = sender?.Actor(refs, _temporary) ?? _local.System.DeadLetters;
-            if (kind == WireRecordKind.MessageAfterMarker && payload.Length <= MaximumSetAside)
-                SetAside(checkpoint, recipient.Actor(refs, _temporary), recipient, message, from);
+            if (kind == WireRecordKind.MessageAfterMarker && payload.Length <= MaximumHeldForMarker)
+                HoldForMarker(checkpoint, recipient.Actor(refs, _temporary), recipient, message, from);
             else
                 Dispatch(recipient, type, message, from, payload.Length, trace);
         }
@@ -113,7 +113,7 @@ internal sealed class Delivery(
             return Deserialize(type, payload);
     }
 
-    private void SetAside(ulong marker, IInternalActorRef recipient, InboundPart named, object message, IActorRef sender) =>
+    private void HoldForMarker(ulong marker, IInternalActorRef recipient, InboundPart named, object message, IActorRef sender) =>
         peer.AfterMarker(marker, () =>
         {
             try

@@ -15,7 +15,7 @@ internal sealed class DialerTie
     private readonly Associations _associations;
     private readonly Tie _tie;
     private readonly DialerPort _port;
-    private readonly long _patience;
+    private readonly long _giveUpTimeout;
     private bool _isAdded;
 
     // Only datagrams after this time show that the process runs.
@@ -30,7 +30,7 @@ internal sealed class DialerTie
         _associations = associations;
         _tie = new(local.DefaultAddress, remote, link.Connection.Peer.Uid, isInbound: true) { OnEnded = OnEnded };
         _port = new(local, link, () => OnEnded(hasSaidGoodbye: false));
-        _patience = MonotonicNanos.ToNanos(local.Settings.GiveUpTimeout);
+        _giveUpTimeout = MonotonicNanos.ToNanos(local.Settings.GiveUpTimeout);
         OnTurn(local.Clock.Now);
     }
 
@@ -52,14 +52,14 @@ internal sealed class DialerTie
         var doubtedUntil = Volatile.Read(ref _doubtedUntil);
         if (_isAdded && _awaitsGoodbye && now.Value < doubtedUntil)
             return doubtedUntil;
-        var mayRun = heardAt > doubtedUntil && now.Value - heardAt < _patience;
+        var mayRun = heardAt > doubtedUntil && now.Value - heardAt < _giveUpTimeout;
         var isTie = mayRun && !_link.Path.IsTcp;
         if (isTie && !_isAdded)
             _associations.Add(_tie);
         else if (_isAdded && !isTie)
             Release();
         _isAdded = isTie;
-        return isTie ? Math.Min(heardAt + _patience, _port.OnTurn(now.Value)) : Deadline.Never;
+        return isTie ? Math.Min(heardAt + _giveUpTimeout, _port.OnTurn(now.Value)) : Deadline.Never;
     }
 
     /// <summary>

@@ -24,11 +24,11 @@ internal static class WireRecordWriter
     /// </returns>
     public static SendResult Send(in OutboundWireRecord record, int lane, PeerSnapshot to)
     {
-        var (link, terms) = (to.Link!, to.Terms);
-        if (terms.Epoch == 0 || (record.Reader is { } reader && reader.Uid != terms.Uid))
+        var (link, parameters) = (to.Link!, to.Parameters);
+        if (parameters.Epoch == 0 || (record.Reader is { } reader && reader.Uid != parameters.Uid))
             return SendResult.NotConnected;
         if (record.Kind == WireRecordKind.Barrier)
-            return SendBarrier(record.Checkpoint!, lane, link, terms);
+            return SendBarrier(record.Checkpoint!, lane, link, parameters);
         var content = new OutboundMessage { Lane = lane, OwnedBody = record.Payload, IsOverhead = record.IsOverheadOn(lane) };
         var isOrdinary = record is { Kind: WireRecordKind.Message, Compressed: null, Sender: not TracedSender };
         if (isOrdinary && TrySendKnown(record.Recipient.Encoded, record.SenderPath, record.Type, content, to) is { } known)
@@ -38,7 +38,7 @@ internal static class WireRecordWriter
         {
             // If numbers are retired meanwhile, the record is written again.
             var revision = queue.Revision;
-            var result = SendLong(record, lane, link, terms, content.IsOverhead);
+            var result = SendLong(record, lane, link, parameters, content.IsOverhead);
             if (result != SendResult.StaleEpoch || queue.Revision == revision)
                 return result;
         }
@@ -50,14 +50,14 @@ internal static class WireRecordWriter
     public static SendResult? TrySendKnown(
         EnvelopePart recipient, EnvelopePart? sender, EnvelopePart type, scoped in OutboundMessage content, PeerSnapshot to)
     {
-        var (link, terms) = (to.Link!, to.Terms);
-        if (link.Numbered.NumbersOf(content.Lane) is not { } numbers || numbers.Epoch != terms.Epoch)
+        var (link, parameters) = (to.Link!, to.Parameters);
+        if (link.Numbered.NumbersOf(content.Lane) is not { } numbers || numbers.Epoch != parameters.Epoch)
             return null;
         var revision = numbers.Revision;
         Span<byte> head = stackalloc byte[1 + (3 * OutboundReference.MaximumKnownLength)];
         head[0] = (byte)WireRecordKind.Message;
         var length = 1;
-        var allowsSiblings = terms.Epoch != 0;
+        var allowsSiblings = parameters.Epoch != 0;
         if (OutboundReference.TryWriteKnown(recipient, numbers.Headings, allowsSiblings, head[length..]) is not (> 0 and var first))
             return null;
         length += first;
@@ -67,17 +67,17 @@ internal static class WireRecordWriter
         length += second;
         if (OutboundReference.TryWriteKnown(type, numbers.Headings, allowsSiblings: false, head[length..]) is not (> 0 and var third))
             return null;
-        var result = link.Send(content with { Head = head[..(length + third)], Epoch = terms.Epoch, Revision = revision });
+        var result = link.Send(content with { Head = head[..(length + third)], Epoch = parameters.Epoch, Revision = revision });
         return result == SendResult.StaleEpoch ? null : result;
     }
 
-    private static SendResult SendBarrier(Checkpoint barrier, int lane, OutboundLink link, ConnectionTerms terms)
+    private static SendResult SendBarrier(Checkpoint barrier, int lane, OutboundLink link, ConnectionParameters parameters)
     {
         // The receiver delivers the messages of an earlier connection first anyway.
         var (isFirst, isQueued) = (lane == barrier.Lane, barrier.IsQueued);
-        if (terms.Epoch == 0 || !barrier.IsValidOn(terms.Epoch))
+        if (parameters.Epoch == 0 || !barrier.IsValidOn(parameters.Epoch))
         {
-            if (link.Connection.Terms.Epoch != terms.Epoch)
+            if (link.Connection.Parameters.Epoch != parameters.Epoch)
                 return SendResult.StaleEpoch;
             barrier.Cancel();
             return SendResult.Accepted;
@@ -94,18 +94,18 @@ internal static class WireRecordWriter
         head[0] = (byte)WireRecordKind.Barrier;
         var length = 1 + VarInt.Write(head[1..], barrier.Number);
         head[length++] = (byte)barrier.Lane;
-        var result = link.Send(new() { Lane = lane, Head = head[..length], Epoch = terms.Epoch, IsOverhead = true });
+        var result = link.Send(new() { Lane = lane, Head = head[..length], Epoch = parameters.Epoch, IsOverhead = true });
         if (isFirst && result == SendResult.Accepted)
-            barrier.OnQueued(terms.Epoch);
+            barrier.OnQueued(parameters.Epoch);
         return result;
     }
 
     [SkipLocalsInit]
     private static SendResult SendLong(
-        in OutboundWireRecord record, int lane, OutboundLink link, ConnectionTerms terms, bool isOverhead)
+        in OutboundWireRecord record, int lane, OutboundLink link, ConnectionParameters parameters, bool isOverhead)
     {
         // The message that opens the latch was given up, or sent on an earlier connection.
-        if (record.Kind == WireRecordKind.Latch && !record.Checkpoint!.IsValidOn(terms.Epoch))
+        if (record.Kind == WireRecordKind.Latch && !record.Checkpoint!.IsValidOn(parameters.Epoch))
             return SendResult.Accepted;
 
         // That message may still be refused. The receiver would then wait for ever.
@@ -117,30 +117,30 @@ internal static class WireRecordWriter
 
         // The message is more important than its trace.
         var trace = record is { Sender: TracedSender traced, Kind: WireRecordKind.Message }
-            && terms.Allows(Features.ActorTraces)
+            && parameters.Allows(Features.ActorTraces)
             && maximum + TraceFormat.RoomFor(traced.Trace) <= IRemoting.MaximumHeader ? traced.Trace : null;
         maximum += trace is null ? 0 : TraceFormat.RoomFor(trace);
         var rented = maximum > StackLimit ? ArrayPool<byte>.Shared.Rent(maximum) : null;
         var message = new MessageWriter(link, lane, rented ?? stackalloc byte[StackLimit]) { IsOverhead = isOverhead };
         if (trace is not null)
-            TraceFormat.Write(ref message.Head, trace, terms.Allows(Features.TraceFlags));
-        var result = message.Epoch == terms.Epoch ? Write(record, ref message, terms) : SendResult.StaleEpoch;
+            TraceFormat.Write(ref message.Head, trace, parameters.Allows(Features.TraceFlags));
+        var result = message.Epoch == parameters.Epoch ? Write(record, ref message, parameters) : SendResult.StaleEpoch;
         if (rented is not null)
             ArrayPool<byte>.Shared.Return(rented);
         return result;
     }
 
-    private static SendResult Write(in OutboundWireRecord record, ref MessageWriter message, ConnectionTerms terms)
+    private static SendResult Write(in OutboundWireRecord record, ref MessageWriter message, ConnectionParameters parameters)
     {
         var payload = record.Payload;
         var numbers = message.Numbers!;
-        var allowsSiblings = terms.Epoch != 0;
+        var allowsSiblings = parameters.Epoch != 0;
         if (record.Compressed is { } compressed
             && message.TryCompress((byte)WireRecordKind.Compressed, payload.Length, IRemoting.MaximumHeader))
         {
             payload = compressed;
         }
-        var isAlone = record.Kind == WireRecordKind.MessageAfterMarker && !record.Checkpoint!.IsValidOn(terms.Epoch);
+        var isAlone = record.Kind == WireRecordKind.MessageAfterMarker && !record.Checkpoint!.IsValidOn(parameters.Epoch);
         var kind = isAlone ? WireRecordKind.Message : record.Kind;
         message.Head.WriteByte((byte)kind);
         if (kind != WireRecordKind.Message)
@@ -163,7 +163,7 @@ internal static class WireRecordWriter
         sender.OnSent();
         type.OnSent();
         if (record.Kind is WireRecordKind.Marker or WireRecordKind.MessageForLatch)
-            record.Checkpoint!.OnQueued(terms.Epoch);
+            record.Checkpoint!.OnQueued(parameters.Epoch);
         return result;
     }
 }

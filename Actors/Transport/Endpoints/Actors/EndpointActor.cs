@@ -112,13 +112,13 @@ internal abstract class EndpointActor(EndpointLink link, PeerAddress peer, Endpo
 
     /// <summary>Whether the turn has used up its time, so that other actors should run.</summary>
     /// <remarks>
-    /// Call it between trains. A train is what one system call carries, and may be a single datagram. Ending a turn within one would
+    /// Call it between batches. A batch is what one system call carries, and may be a single datagram. Ending a turn within one would
     /// cost a further system call, acknowledgement and wake-up of the recipients.
     /// </remarks>
-    /// <param name="trains">The number of trains in this turn so far. The clock is read for every second one.</param>
+    /// <param name="batches">The number of batches in this turn so far. The clock is read for every second one.</param>
     /// <param name="since">When the turn began.</param>
-    protected bool IsLong(int trains, MonotonicNanos since) =>
-        trains > 0 && trains % 2 == 0 && Services.Clock.Now.Value - since.Value >= MaximumTurn;
+    protected bool IsLong(int batches, MonotonicNanos since) =>
+        batches > 0 && batches % 2 == 0 && Services.Clock.Now.Value - since.Value >= MaximumTurn;
 
     /// <summary>One turn: all pending work of the connection. Not called during a back-off.</summary>
     protected abstract void Work();

@@ -94,8 +94,8 @@ internal sealed class InboundMessages(InboundLink link, MessageDecoder channels,
     /// <inheritdoc cref="IAkkaReceiver.OnEnded"/>
     public void OnEnded() => _akka?.OnEnded();
 
-    /// <inheritdoc cref="IAkkaReceivers.OnFarewell"/>
-    public void OnFarewell() => remoting?.OnFarewell(link.Peer);
+    /// <inheritdoc cref="IAkkaReceivers.OnDialerShutdown"/>
+    public void OnDialerShutdown() => remoting?.OnDialerShutdown(link.Peer);
 
     private static bool IsOfAkka(in InboundMessage message) =>
         message.Head.Length > 0 || message.Payload.Span is [>= IRemoting.FirstByte, ..];

@@ -16,7 +16,7 @@ namespace ActorUdp.Endpoints;
 /// <para><b>What a restart keeps:</b> the handshakes and all connections. It binds the same port again.</para>
 /// </remarks>
 internal sealed class Listener(
-    NodeServices services, ListenerSocket socket, Ports ports, OwnIdentity identity, RoutedSockets sockets, StreamAcceptor streams,
+    NodeServices services, ListenerSocket socket, Ports ports, OwnIdentity identity, RoutedSockets sockets, TcpAcceptor streams,
     Handshakes handshakes, InboundLinks inbound, OutboundLinks outbound, RefusedDialers refused) : UntypedActor
 {
     // A lost file of a unix socket is replaced after this time at the latest.

@@ -105,19 +105,19 @@ internal sealed class PeerReceiver(
     /// <summary>Returns true if datagrams may be left when the turn's time is over.</summary>
     private bool Receive(InboundConnection connection, MonotonicNanos now)
     {
-        var trains = 0;
+        var batches = 0;
         while (!messages.IsExhausted)
         {
             if (!_link.Inbox.TryNext(out var datagram, out var path))
                 return false;
             Services.Counters.Count(connection.OnDatagram(new(datagram, now, path)));
-            var isInTrain = _link.Inbox.IsInTrain;
-            if (connection.HasNews || !isInTrain)
+            var isInBatch = _link.Inbox.IsInBatch;
+            if (connection.HasNews || !isInBatch)
                 messages.PassOn();
-            if (isInTrain)
+            if (isInBatch)
                 continue;
-            trains++;
-            if (IsLong(trains, now))
+            batches++;
+            if (IsLong(batches, now))
                 break;
         }
         return true;
@@ -165,8 +165,8 @@ internal sealed class PeerReceiver(
         messages.OnEnded();
         if (reason == CloseReason.Shutdown && !_link.IsWebSocket)
         {
-            messages.OnFarewell();
-            outbound.OnFarewell(_link);
+            messages.OnDialerShutdown();
+            outbound.OnDialerShutdown(_link);
         }
         Services.Publish(new PeerLeft(_link.Peer, reason));
     }

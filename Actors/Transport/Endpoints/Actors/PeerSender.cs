@@ -27,7 +27,7 @@ internal sealed class PeerSender : EndpointActor, ISender
     private readonly InboundLinks _inbound;
     private readonly MeteredNode _metered;
     private readonly PeerSocket _socket;
-    private readonly DatagramTrain _train;
+    private readonly DatagramBatch _batch;
     private readonly SendRetry _retry = new();
     private long _rttRecordedAt;
 
@@ -43,7 +43,7 @@ internal sealed class PeerSender : EndpointActor, ISender
         _inbound = inbound;
         _metered = metered;
         _socket = link.Socket;
-        _train = new DatagramTrain(_socket, Services.Protocol.LargestDatagram);
+        _batch = new DatagramBatch(_socket, Services.Protocol.LargestDatagram);
     }
 
     bool IPeerUse.IsRequested => _link.IsRequested;
@@ -163,14 +163,14 @@ internal sealed class PeerSender : EndpointActor, ISender
         var more = _link.AkkaLink?.OnTurn(work, now) == true;
         _link.RaiseTransmitting();
         if (_link.Waits.NeedsAcknowledgement)
-            connection.Hurry();
-        var carrier = _socket.Carrier;
+            connection.RequestImmediateAck();
+        var socketBefore = _socket.CurrentSocket;
         connection.IsMuted = !_socket.Prepare(connection, now);
 
-        // A handshake counts as moving until its next Hello, so no train may hold that back.
-        var isInTheWay = !ReferenceEquals(carrier, _socket.Carrier) || connection.IsHandshakeMoving(now);
-        if (_train.IsHeldBack && isInTheWay)
-            _train.Clear();
+        // A handshake counts as moving until its next Hello, so no batch may hold that back.
+        var isInTheWay = !ReferenceEquals(socketBefore, _socket.CurrentSocket) || connection.IsHandshakeMoving(now);
+        if (_batch.IsHeldBack && isInTheWay)
+            _batch.Clear();
 
         // A Retry also shows that the address has received a Hello.
         if (connection.IsPathValidated || connection.State == OutboundState.Proving)
@@ -210,7 +210,7 @@ internal sealed class PeerSender : EndpointActor, ISender
 
     protected override void PostStop()
     {
-        _train.Clear();
+        _batch.Clear();
         _link.OnSenderStopped(_isChanging);
         base.PostStop();
     }
@@ -220,7 +220,7 @@ internal sealed class PeerSender : EndpointActor, ISender
     private MonotonicNanos? NextTurn(OutboundConnection connection, MonotonicNanos now)
     {
         // While datagrams wait for the socket's send buffer, nothing else can be sent.
-        if (_train.IsHeldBack && !connection.IsMuted)
+        if (_batch.IsHeldBack && !connection.IsMuted)
             return _retry.Next(now);
         var own = Math.Min(_socket.RetryAt, _link.AkkaLink?.NextTimeout ?? Deadline.Never);
         return _link.Turn.NextTimeout(connection, own);
@@ -229,25 +229,25 @@ internal sealed class PeerSender : EndpointActor, ISender
     /// <summary>Returns true if there is more to send than one turn may.</summary>
     private bool SendDatagrams(OutboundConnection connection, MonotonicNanos now)
     {
-        if (_train.IsHeldBack && !MayContinue(_train.Send()))
+        if (_batch.IsHeldBack && !MayContinue(_batch.Send()))
             return false;
         var more = true;
-        var trains = 0;
+        var batches = 0;
         var isInline = EndpointThread.IsInline;
         for (var sent = 0; more; sent++)
         {
-            var isTurnOver = isInline ? sent >= MaximumInlineDatagrams : _train.IsEmpty && IsLong(trains, now);
+            var isTurnOver = isInline ? sent >= MaximumInlineDatagrams : _batch.IsEmpty && IsLong(batches, now);
             if (isTurnOver)
             {
-                more = MayContinue(_train.Send());
+                more = MayContinue(_batch.Send());
                 break;
             }
             _isChanging = true;
-            var length = connection.PollTransmit(_train.NextDatagram, _train.Parts, now);
+            var length = connection.PollTransmit(_batch.NextDatagram, _batch.Parts, now);
             _isChanging = false;
             if (length == 0)
             {
-                MayContinue(_train.Send());
+                MayContinue(_batch.Send());
                 more = false;
                 break;
             }
@@ -256,11 +256,11 @@ internal sealed class PeerSender : EndpointActor, ISender
             _link.RegisterIds();
             if (!_link.DialLimits.TryReserve(length))
                 return false;
-            more = MayContinue(_train.Add(length, connection.IsLastSingle));
-            if (_train.IsEmpty)
-                trains++;
+            more = MayContinue(_batch.Add(length, connection.IsLastSingle));
+            if (_batch.IsEmpty)
+                batches++;
         }
-        _train.EndTurn();
+        _batch.EndTurn();
         return more;
     }
 

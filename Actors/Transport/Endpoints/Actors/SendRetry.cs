@@ -5,7 +5,7 @@ namespace ActorUdp.Endpoints;
 /// <summary>Back-off after the socket's send buffer was full. Owned by an endpoint actor.</summary>
 internal sealed class SendRetry
 {
-    // In nanoseconds. A 1 Gbit/s link needs half a millisecond for a full train, so a fifth of it has left after the first wait.
+    // In nanoseconds. A 1 Gbit/s link needs half a millisecond for a full batch, so a fifth of it has left after the first wait.
     private const long First = 100_000;
 
     // Peers that read nothing from their TCP connections cause this wait, and each may have many.

@@ -16,7 +16,7 @@ internal sealed class ConnectionFactory(
     {
         var flow = peer.IsUnadvertised ? inbound.PathTo(peer) : null;
         var isUnix = flow is null ? peer.UnixPath is not null : flow.Source.Family == AddressFamily.Unix;
-        var isWebSocket = flow is null ? peer.NeedsConnection : flow.Socket is StreamSocket { IsWebSocket: true };
+        var isWebSocket = flow is null ? peer.NeedsConnection : flow.Socket is TcpDatagramSocket { IsWebSocket: true };
 
         // A unix peer can't reach an IP address of this node with its socket, and the other way round. It answers the socket that
         // dials it. WebSockets have a direction, too: the other end may be unable to open one.

@@ -62,7 +62,7 @@ internal sealed class RefusedPeers(NodeServices services)
                 return;
         }
         var pause = longer + Math.Max(PeerRoute.TlsPause, MonotonicNanos.ToNanos(services.Protocol.ReconnectBackoffMaximum));
-        var attempt = Math.Max(MonotonicNanos.ToNanos(services.Protocol.HandshakeTimeout), PeerRoute.SecondPathPatience);
+        var attempt = Math.Max(MonotonicNanos.ToNanos(services.Protocol.HandshakeTimeout), PeerRoute.SecondPathTimeout);
         _last[peer] = new(text.TrimEnd('.'), reject, isInbound, now + pause + attempt);
     }
 }

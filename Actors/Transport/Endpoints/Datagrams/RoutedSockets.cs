@@ -33,7 +33,7 @@ internal sealed class RoutedSockets(
     /// <summary>Lets a TCP connection carry datagrams.</summary>
     /// <param name="connection">The connection.</param>
     /// <param name="firstTimeout">How long it may take until its first datagram.</param>
-    public StreamSocket Wrap(Socket connection, TimeSpan firstTimeout) =>
+    public TcpDatagramSocket Wrap(Socket connection, TimeSpan firstTimeout) =>
         new(connection, buffers.Pool, services.Environment.Time, firstTimeout, services.Settings.IdleTimeout);
 
     /// <summary>Asks with a single Hello who runs at the other end of a socket that has a router.</summary>

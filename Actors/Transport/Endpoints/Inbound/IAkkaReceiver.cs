@@ -37,5 +37,5 @@ internal interface IAkkaReceivers
     IAkkaReceiver Open(InboundLink link);
 
     /// <summary>A dialer says that it shuts down. Nothing proves its name.</summary>
-    void OnFarewell(PeerAddress peer);
+    void OnDialerShutdown(PeerAddress peer);
 }

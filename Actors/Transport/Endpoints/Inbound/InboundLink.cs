@@ -15,7 +15,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     private readonly InboundLinks _links;
     private ArrivalPath? _welcomeRequest;
     private InboundEvent? _nextEvent;
-    private SocketBudget.Seat _seat;
+    private SocketBudget.Usage _budgetUsage;
     private long _heardAt = long.MinValue / 2;
     private long _succeededAt = long.MinValue;
     private int _stuckSenders;
@@ -34,7 +34,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
         AcceptedAt = services.Clock.Now.Value;
         Host = HostCounts.HostOf(Path.Source);
         Introducer = new Introducer(Host, Peer, links.Introductions, services.Settings);
-        IsWebSocket = Path.Socket is StreamSocket { IsWebSocket: true };
+        IsWebSocket = Path.Socket is TcpDatagramSocket { IsWebSocket: true };
 
         // An encrypted Welcome is a part of the handshake.
         _welcomeRequest = connection.Peer.IsEncrypted ? null : Path;
@@ -119,7 +119,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     public static PeerAddress NameOf(InboundConnection connection) => connection.ValidatedPath switch
     {
         ArrivalPath { Gateway: { } gateway } => gateway,
-        ArrivalPath { Socket: StreamSocket { IsWebSocket: true } } => PeerAddress.Unadvertised(connection.LocalConnectionId),
+        ArrivalPath { Socket: TcpDatagramSocket { IsWebSocket: true } } => PeerAddress.Unadvertised(connection.LocalConnectionId),
         _ => NameOf(connection.Peer, connection.LocalConnectionId),
     };
 
@@ -189,7 +189,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     /// <summary>Finds what the next acknowledgement says about the socket. Called by the receiver actor.</summary>
     public void UpdateBudget(MonotonicNanos now)
     {
-        var budget = (Path.Socket as ListenerSocket)?.ShareOf(ref _seat, Connection.IsTransferring, now);
+        var budget = (Path.Socket as ListenerSocket)?.ShareOf(ref _budgetUsage, Connection.IsTransferring, now);
 
         // The connection may have moved to a socket of its own, or to TCP. Its last share then ends.
         if (budget is null && Connection.Budget is { } last)

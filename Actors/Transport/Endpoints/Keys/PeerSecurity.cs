@@ -58,7 +58,7 @@ internal sealed class PeerSecurity(NodeServices services, OutboundLinks outbound
                 yield return new(stream.Peer, Kind.Stream, stream.Credentials);
             yield break;
         }
-        foreach (var peer in services.Remoting?.PlainPeers ?? [])
+        foreach (var peer in services.Remoting?.AkkaRemotePeers ?? [])
             yield return new(peer, Kind.Stream, null) { IssuerName = services.Tls?.Node.DialsTls == true ? Issuer.Unknown : Issuer.None };
     }
 
@@ -91,13 +91,13 @@ internal sealed class PeerSecurity(NodeServices services, OutboundLinks outbound
             return "this node is in no cluster with its seed nodes";
 
         // Each node decides how it dials, so one direction says nothing about the other. Akka's own connections carry both.
-        HashSet<PeerAddress> plain = [.. services.Remoting?.PlainPeers ?? []];
+        HashSet<PeerAddress> overAkkaRemote = [.. services.Remoting?.AkkaRemotePeers ?? []];
         bool Has(PeerAddress peer, Kind kind) => connections[peer].Any(one => one.Kind == kind);
 
         // A node without other members may be trying to join those that Akka sends to.
         var used = outbound.Where(link => link is { AkkaLink.IsUsed: true, Peer.IsUnadvertised: false }).Select(link => link.Peer);
         var missing = (members is [_, ..] ? members : used)
-            .Where(peer => !(plain.Contains(peer) ? Has(peer, Kind.Stream) : Has(peer, Kind.Outbound) && Has(peer, Kind.Inbound)))
+            .Where(peer => !(overAkkaRemote.Contains(peer) ? Has(peer, Kind.Stream) : Has(peer, Kind.Outbound) && Has(peer, Kind.Inbound)))
             .Select(peer => peer.HostAndPort).ToList();
         return missing is [] ? null : $"these nodes aren't connected in both directions: {NodeNames.Of(missing)}";
     }

@@ -44,7 +44,7 @@ internal interface IRemoting
     string? NeedForUdp { get; }
 
     /// <summary>The nodes that don't use this transport. Akka's own remoting carries their messages.</summary>
-    IEnumerable<PeerAddress> PlainPeers { get; }
+    IEnumerable<PeerAddress> AkkaRemotePeers { get; }
 
     /// <summary>The number of nodes whose process answers while their actors don't. Thread-safe.</summary>
     int BusyPeers { get; }

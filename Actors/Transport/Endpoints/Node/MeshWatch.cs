@@ -25,7 +25,7 @@ internal sealed class MeshWatch(
 
     /// <summary>Whether a socket must carry nothing.</summary>
     public bool Forbids(IDatagramSocket socket) =>
-        ForbidsUdp && socket is not ({ IsStream: true } or { LocalEndPoint: UnixEndPoint });
+        ForbidsUdp && socket is not ({ IsOverTcp: true } or { LocalEndPoint: UnixEndPoint });
 
     public void Look()
     {

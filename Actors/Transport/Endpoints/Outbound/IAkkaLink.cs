@@ -23,7 +23,7 @@ internal interface IAkkaLink
     bool MayBeClient { get; }
 
     /// <summary>Whether the node has a connection to Akka's own remoting, and may lack ActorUdp. Any thread.</summary>
-    bool MayBePlain { get; }
+    bool MayUseAkkaRemote { get; }
 
     /// <summary>When it needs a turn although nothing has happened, or <see cref="Deadline.Never"/>.</summary>
     long NextTimeout { get; }

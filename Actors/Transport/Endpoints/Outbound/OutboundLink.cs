@@ -60,7 +60,7 @@ internal sealed class OutboundLink : EndpointLink
         _gathering = services.Remoting is not null && Thread is not null ? new SendGathering(this) : null;
         AkkaLink = parts.NewAkkaLink(this);
         _secondPath = parts.NewSecondPath(this);
-        _dialing = new PeerDialing(new PeerRoute(parts.Patience, services.Clock.Now), _secondPath, Locator.HasHostName);
+        _dialing = new PeerDialing(new PeerRoute(parts.Timeouts, services.Clock.Now), _secondPath, Locator.HasHostName);
         Turn = new PeerTurn(Owner, _dialing, services.Protocol, services.Clock.Now);
     }
 
@@ -151,7 +151,7 @@ internal sealed class OutboundLink : EndpointLink
     public MonotonicNanos PortClosedAt => new(Volatile.Read(ref _portClosedAt));
 
     /// <summary>Whether the peer's closed UDP port shows that its process has ended.</summary>
-    public bool HasEnded => AreDatagramsRefused && !IsOnlyDialer && !_dialing.NeedsTcp && AkkaLink?.MayBePlain != true;
+    public bool HasEnded => AreDatagramsRefused && !IsOnlyDialer && !_dialing.NeedsTcp && AkkaLink?.MayUseAkkaRemote != true;
 
     /// <summary>
     /// When the port that the peer needs was last found closed, also if that is its TCP port. Null: it wasn't, or the peer has
@@ -167,7 +167,7 @@ internal sealed class OutboundLink : EndpointLink
                 return null;
 
             // A node without ActorUdp has no UDP port, and one that has just accepted a connection over TCP may still answer.
-            if (Route.State == RouteState.Plain || !SecondPath.Facts.IsRefused)
+            if (Route.State == RouteState.AkkaRemote || !SecondPath.Facts.IsRefused)
                 return null;
             var overTcp = SecondPath.RefusedAt;
             var last = _dialing.NeedsTcp || overTcp > PortClosedAt ? overTcp : PortClosedAt;
@@ -386,7 +386,7 @@ internal sealed class OutboundLink : EndpointLink
 internal interface ILinkParts
 {
     /// <summary>How long messages wait for a peer that doesn't answer; null: the connection alone decides that.</summary>
-    Patience? Patience { get; }
+    PeerTimeouts? Timeouts { get; }
 
     IAkkaLink? NewAkkaLink(OutboundLink link);
 

@@ -75,7 +75,7 @@ internal sealed class OutboundLinks(
     }
 
     /// <summary>A dialer shuts down. Its flow ends with its connection, so it can't close a connection that uses that flow.</summary>
-    public void OnFarewell(InboundLink dialer)
+    public void OnDialerShutdown(InboundLink dialer)
     {
         if (dialer.Alias is not { } alias || Find(dialer.Peer) is not { } link)
             return;

@@ -82,7 +82,7 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
             refused.Add(link.Peer, link.IsRequested, TextOf(rejected), rejected.Reject);
     }
 
-    /// <summary>Called after each turn. A relapse isn't worth another warning.</summary>
+    /// <summary>Called after each turn. A repeated failure isn't worth another warning.</summary>
     public void NoteLostBatches()
     {
         if (link.Connection.Batches is not { } batches || batches.AreLost == (batches == _reportedBatches))
@@ -93,7 +93,7 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
             link.Services.Log.Info("Datagrams to {Node} leave in batches again.", Peer.HostAndPort);
             return;
         }
-        var level = batches.IsRelapse ? LogLevel.InfoLevel : LogLevel.WarningLevel;
+        var level = batches.HasFailedAgain ? LogLevel.InfoLevel : LogLevel.WarningLevel;
         link.Services.Log.Log(level, null, ReasonText.OfBatches(Peer.HostAndPort));
     }
 

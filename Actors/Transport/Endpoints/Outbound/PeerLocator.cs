@@ -14,8 +14,8 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
     // Where the peer has answered a probe, until the sender's socket uses that address.
     private Resolved? _answered;
 
-    // A hint that doesn't lead to its process: another one answers there, or the peer answers only elsewhere.
-    private volatile Hint? _falseHint;
+    // An address hint that doesn't lead to its process: another one answers there, or the peer answers only elsewhere.
+    private volatile AddressHint? _falseHint;
     private volatile bool _hasSmallMtu;
 
     public bool HasHostName => link.Peer.UnixPath is null && !IPAddress.TryParse(link.Peer.Host, out _);
@@ -41,20 +41,20 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
     /// the old address of a restarted node for a while, and with Akka's own remoting it gets its answers nevertheless. Whoever can
     /// connect to a node of Akka is trusted anyway. The users of channels aren't.
     /// </summary>
-    public Hint? FindHint()
+    public AddressHint? FindHint()
     {
         if (link.Services.Remoting is null)
             return null;
         var dialer = Array.Find(inbound.DialersAt(link.Peer), GivesHint);
-        return dialer is null ? null : new Hint(HostOf(dialer), dialer.Connection.Peer.Uid);
+        return dialer is null ? null : new AddressHint(HostOf(dialer), dialer.Connection.Peer.Uid);
     }
 
     /// <summary>The same, unless it has proved false. Behind a NAT, a peer doesn't listen where it connects from.</summary>
-    public Hint? FindUsefulHint() => FindHint() is { } hint && hint != _falseHint ? hint : null;
+    public AddressHint? FindUsefulHint() => FindHint() is { } hint && hint != _falseHint ? hint : null;
 
     /// <summary>Another process has answered at the current address.</summary>
     /// <param name="hint">Where that address comes from; null: from the name.</param>
-    public void OnMisdirected(Hint? hint) => _falseHint = hint;
+    public void OnMisdirected(AddressHint? hint) => _falseHint = hint;
 
     /// <summary>The system has refused a datagram that is no larger than a Hello.</summary>
     public void OnHelloTooLarge() => _hasSmallMtu = true;
@@ -63,7 +63,7 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
     public Resolved? TakeAnswered() => Interlocked.Exchange(ref _answered, null);
 
     /// <inheritdoc cref="HostNames.Resolve"/>
-    public Task<Resolved> ResolveAsync(IPAddress? current, bool avoidsCurrent, Hint? hint = null) =>
+    public Task<Resolved> ResolveAsync(IPAddress? current, bool avoidsCurrent, AddressHint? hint = null) =>
         HostNames.Resolve(link.Services.Environment.Network, listener.NameFamily, link.Peer, current, avoidsCurrent, hint);
 
     /// <summary>

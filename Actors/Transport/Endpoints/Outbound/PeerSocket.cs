@@ -37,7 +37,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     private bool _usesSpare;
 
     // Where the current address comes from, until its process has answered there.
-    private Hint? _hint;
+    private AddressHint? _hint;
 
     // The address for the next turn, which may open a socket.
     private Resolved? _next;
@@ -58,7 +58,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     public long RetryAt { get; private set; }
 
     /// <summary>The socket for data. If it changes, what waits for the last one must be released.</summary>
-    public IDatagramSocket? Carrier => _chosen?.Socket ?? _socket;
+    public IDatagramSocket? CurrentSocket => _chosen?.Socket ?? _socket;
 
     private AddressSearch Search => link.Dialing.Search;
 
@@ -80,8 +80,8 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         _chosen = link.Dialing.Choice.UsesTcp ? link.SecondPath.Beside : null;
         _hasChosen = _secondPath is null && (_hasChosen || _chosen is not null);
         connection.HasBatches = _socket?.SendsBatches == true;
-        connection.UseCarrier(Carrier is { IsStream: true } tcp ? tcp.DatagramSize : 0, isTry: _chosen is not null, now);
-        if (_socket is { IsStream: true })
+        connection.UseSocket(CurrentSocket is { IsOverTcp: true } tcp ? tcp.DatagramSize : 0, isTry: _chosen is not null, now);
+        if (_socket is { IsOverTcp: true })
             connection.OnReceivedOverTcp(ReceivedOverTcp());
         if (IsOpening)
             link.Dialing.OnSocketDelayed();
@@ -125,27 +125,27 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     }
 
     /// <summary>Sends datagrams of equal size, of which the last may be shorter.</summary>
-    /// <param name="train">The datagrams.</param>
+    /// <param name="batch">The datagrams.</param>
     /// <param name="parts">
-    /// Channel data that the datagrams refer to. Empty unless the train is complete. May be copied into the train.
+    /// Channel data that the datagrams refer to. Empty unless the batch is complete. May be copied into the batch.
     /// </param>
     /// <param name="segment">Size in bytes of each datagram except the last.</param>
     /// <param name="sent">Bytes of the datagrams that the socket accepted.</param>
-    public SendOutcome Send(Span<byte> train, DatagramParts parts, int segment, out int sent)
+    public SendOutcome Send(Span<byte> batch, DatagramParts parts, int segment, out int sent)
     {
         if (_services.Mesh.Forbids(_socket!))
         {
             sent = 0;
             return SendOutcome.Lost;
         }
-        if (_usesSpare && PacketHeader.TypeOf(train) == PacketType.Hello
-            && _spare!.Socket.SendTo(train[..segment], _spare.EndPoint.Serialize()) == SocketError.Success)
+        if (_usesSpare && PacketHeader.TypeOf(batch) == PacketType.Hello
+            && _spare!.Socket.SendTo(batch[..segment], _spare.EndPoint.Serialize()) == SocketError.Success)
         {
             _services.Counters.Sent(segment);
         }
-        var error = _chosen is { } tcp && PacketHeader.TypeOf(train) is PacketType.Data or PacketType.Sealed
-            ? SendOver(tcp, train, parts, segment, out sent)
-            : _socket!.SendTrain(train, parts, segment, _to, out sent);
+        var error = _chosen is { } tcp && PacketHeader.TypeOf(batch) is PacketType.Data or PacketType.Sealed
+            ? SendOver(tcp, batch, parts, segment, out sent)
+            : _socket!.SendBatch(batch, parts, segment, _to, out sent);
         if (sent > 0)
             _services.Counters.Sent(sent, (sent + segment - 1) / segment);
         if (Problem?.Reason == UnavailableReason.NoRoute)
@@ -204,9 +204,9 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     }
 
     // Its errors say nothing about the peer. UDP carries what is missing.
-    private static SocketError SendOver(ArrivalPath tcp, Span<byte> train, DatagramParts parts, int segment, out int sent)
+    private static SocketError SendOver(ArrivalPath tcp, Span<byte> batch, DatagramParts parts, int segment, out int sent)
     {
-        var error = tcp.Socket.SendTrain(train, parts, segment, tcp.Source, out sent);
+        var error = tcp.Socket.SendBatch(batch, parts, segment, tcp.Source, out sent);
         return error is SocketError.Success or SocketError.WouldBlock ? error : SocketError.Shutdown;
     }
 

@@ -15,7 +15,7 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
     private const int ProbedAddresses = 4;
 
     private bool _isBusy;
-    private bool _isRelapseReported;
+    private bool _isRepeatedFailureReported;
 
     /// <summary>Where datagrams travel now; null: to the peer's address, over UDP. Any thread may read it.</summary>
     public ArrivalPath? Path
@@ -36,7 +36,7 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
     /// <summary>When the last attempt began, if the peer's TCP port has refused it; otherwise null.</summary>
     public MonotonicNanos? RefusedAt { get; protected set; }
 
-    /// <summary>Whether TCP stays in use after a relapse, although the last probe over UDP had an answer. Any thread.</summary>
+    /// <summary>Whether TCP stays in use after a repeated failure, although the last probe over UDP had an answer. Any thread.</summary>
     public bool OnlyProbesPass { get; private set; }
 
     public abstract RouteFacts Facts { get; }
@@ -88,11 +88,11 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
         if (Path is null)
             return;
         var mustWait = responds && !link.Route.OnUdpAnswered(now);
-        OnlyProbesPass = mustWait && link.Route.IsRelapse && link.UsesTcp;
+        OnlyProbesPass = mustWait && link.Route.HasFailedAgain && link.UsesTcp;
         if (!mustWait)
             OnProbed(responds);
         else if (OnlyProbesPass)
-            WarnOfRelapse();
+            WarnOfRepeatedFailure();
     });
 
     public virtual void OnNotNeeded()
@@ -129,7 +129,7 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
             return false;
         Flow = null;
         Path = path;
-        _isRelapseReported &= link.Route.IsRelapse;
+        _isRepeatedFailureReported &= link.Route.HasFailedAgain;
         return true;
     }
 
@@ -149,11 +149,11 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
             TaskScheduler.Default);
     }
 
-    private void WarnOfRelapse()
+    private void WarnOfRepeatedFailure()
     {
-        if (_isRelapseReported)
+        if (_isRepeatedFailureReported)
             return;
-        _isRelapseReported = true;
-        Services.Log.Warning(ReasonText.OfRelapse(link.Peer.HostAndPort));
+        _isRepeatedFailureReported = true;
+        Services.Log.Warning(ReasonText.OfRepeatedFailure(link.Peer.HostAndPort));
     }
 }

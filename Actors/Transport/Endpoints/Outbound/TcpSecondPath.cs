@@ -14,12 +14,12 @@ internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, Rou
     private const long MaximumPause = 10 * MonotonicNanos.PerSecond;
 
     // How long a TCP connection stays open when it is no longer used, because datagrams are still under way.
-    private static readonly TimeSpan _linger = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan _closeDelay = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan _connectTimeout = TimeSpan.FromSeconds(3);
 
     // The last connection that was opened. The link may be removed before a turn has seen it.
-    private volatile StreamSocket? _opened;
+    private volatile TcpDatagramSocket? _opened;
     private IPAddress? _lastAddress;
     private bool _hasWarned;
     private long _pause;
@@ -34,9 +34,9 @@ internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, Rou
 
     public override bool AllowsUdp => base.AllowsUdp && !IsGateway;
 
-    public override bool IsClosed => Path?.Socket is StreamSocket { IsClosed: true };
+    public override bool IsClosed => Path?.Socket is TcpDatagramSocket { IsClosed: true };
 
-    public override bool IsOpen => Beside?.Socket is StreamSocket { IsClosed: false };
+    public override bool IsOpen => Beside?.Socket is TcpDatagramSocket { IsClosed: false };
 
     private bool IsGateway => Link.Peer.NeedsConnection;
 
@@ -57,7 +57,7 @@ internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, Rou
     public override void Leave()
     {
         var unused = Path?.Socket;
-        Task.Delay(_linger, Services.Environment.Time).ContinueWith(_ => unused?.Dispose(), TaskScheduler.Default);
+        Task.Delay(_closeDelay, Services.Environment.Time).ContinueWith(_ => unused?.Dispose(), TaskScheduler.Default);
         base.Leave();
     }
 
@@ -163,7 +163,7 @@ internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, Rou
         }
     }
 
-    private async Task<StreamSocket> ConnectAsync(IPEndPoint endPoint)
+    private async Task<TcpDatagramSocket> ConnectAsync(IPEndPoint endPoint)
     {
         var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
@@ -179,7 +179,7 @@ internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, Rou
         }
     }
 
-    private StreamSocket Start(StreamSocket connection)
+    private TcpDatagramSocket Start(TcpDatagramSocket connection)
     {
         connection.Start(sockets.NewRouter(connection, new(OnStopped: _ => Link.Wake())));
         Interlocked.Exchange(ref _opened, connection);
@@ -196,13 +196,13 @@ internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, Rou
         Link.IsRequested || Inbound.DialersAt(Link.Peer).Any(dialer => dialer.Host == HostCounts.HostOf(endPoint.Serialize()));
 
     /// <summary>The result of an attempt, and why it has failed if there is no other path.</summary>
-    private readonly record struct Attempt(StreamSocket? Found, bool IsRefused = false, Refusal? Problem = null, ulong Uid = 0);
+    private readonly record struct Attempt(TcpDatagramSocket? Found, bool IsRefused = false, Refusal? Problem = null, ulong Uid = 0);
 }
 
 /// <summary>The parts of a link that only has channels.</summary>
 internal sealed class ChannelLinkParts(InboundLinks inbound, RoutedSockets sockets, WebSocketDialer webSockets) : ILinkParts
 {
-    public Patience? Patience => null;
+    public PeerTimeouts? Timeouts => null;
 
     public IAkkaLink? NewAkkaLink(OutboundLink link) => null;
 

@@ -97,12 +97,12 @@ internal sealed class ListenerSocket(NodeServices services, SocketBuffers buffer
 
     /// <summary>A connection's share of the receive buffer. Any thread.</summary>
     /// <returns>Null if the socket doesn't know its overflows.</returns>
-    public Budget? ShareOf(ref SocketBudget.Seat seat, bool isTransferring, MonotonicNanos now)
+    public Budget? ShareOf(ref SocketBudget.Usage usage, bool isTransferring, MonotonicNanos now)
     {
         if (_current?.CountsOverflows != true)
             return null;
         lock (_budget)
-            return _budget.ShareOf(ref seat, isTransferring, now.Value);
+            return _budget.ShareOf(ref usage, isTransferring, now.Value);
     }
 
     public void Start(IDatagramHandler handler) => _current?.Start(handler);
@@ -112,10 +112,10 @@ internal sealed class ListenerSocket(NodeServices services, SocketBuffers buffer
 
     public bool SendsBatches => _current?.SendsBatches == true;
 
-    public SocketError SendTrain(Span<byte> train, DatagramParts parts, int segment, SocketAddress to, out int sent)
+    public SocketError SendBatch(Span<byte> batch, DatagramParts parts, int segment, SocketAddress to, out int sent)
     {
         sent = 0;
-        return _current?.SendTrain(train, parts, segment, to, out sent) ?? SocketError.OperationAborted;
+        return _current?.SendBatch(batch, parts, segment, to, out sent) ?? SocketError.OperationAborted;
     }
 
     /// <summary>Closes the socket. Sending fails until the next <see cref="Open"/>.</summary>

@@ -9,7 +9,7 @@ internal static class LibC
     /// <summary>IPPROTO_UDP: the level of UDP options.</summary>
     public const int SolUdp = 17;
 
-    /// <summary>UDP_SEGMENT: the segment size of a train to send (u16).</summary>
+    /// <summary>UDP_SEGMENT: the segment size of a batch to send (u16).</summary>
     public const int UdpSegment = 103;
 
     /// <summary>

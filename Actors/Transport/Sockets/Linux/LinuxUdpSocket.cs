@@ -23,7 +23,7 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
 
     private readonly ISocketPoller _poller;
     private readonly ReceivePool _pool;
-    private readonly TrainSender _sender;
+    private readonly BatchSender _sender;
     private readonly SocketAddress _source;
     private readonly Action<IPEndPoint, SocketError>? _segmentationRefused;
     private readonly Action<long>? _overflowed;
@@ -32,10 +32,10 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
     private volatile int _segmentationLimit = int.MaxValue;
     private IDatagramHandler? _handler;
 
-    // Only used by the poller's thread. The number of trains since the last long one.
-    private int _trainsSinceLong = TrainReceiver.MaximumTrains;
+    // Only used by the poller's thread. The number of batches since the last long one.
+    private int _batchesSinceLong = BatchReceiver.MaximumBatches;
 
-    // The value of TrainReceiver.Polls at the last Drain.
+    // The value of BatchReceiver.Polls at the last Drain.
     private long _lastPoll;
 
     // The last reported number of datagrams that the system has dropped.
@@ -49,18 +49,18 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
     {
         _poller = buffers.Poller!;
         _pool = buffers.Pool;
-        _sender = new TrainSender(buffers.Calls, socket.SafeHandle);
+        _sender = new BatchSender(buffers.Calls, socket.SafeHandle);
         _source = NewSource(buffers.Options);
         _segmentationRefused = buffers.SegmentationRefused;
         _overflowed = buffers.Overflowed;
         if (LocalEndPoint is UnixEndPoint)
         {
-            // Unix sockets have no segmentation, and would send a train as one datagram.
+            // Unix sockets have no segmentation, and would send a batch as one datagram.
             _segmentationLimit = 0;
             return;
         }
 
-        // Each train names its own segment size. A system without the option may ignore that, and send one large datagram.
+        // Each batch names its own segment size. A system without the option may ignore that, and send one large datagram.
         if (!buffers.Options.TrySet(socket, SocketOption.LinuxSegment, 0))
             _segmentationLimit = 0;
         buffers.Options.TrySet(socket, SocketOption.LinuxCoalesce, 1);
@@ -90,13 +90,13 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
         }
     }
 
-    public SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+    public SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
     {
         SocketError error;
-        if (train.Length <= segment)
+        if (batch.Length <= segment)
         {
-            error = SendTo(train, to);
-            sent = error == SocketError.Success ? train.Length : 0;
+            error = SendTo(batch, to);
+            sent = error == SocketError.Success ? batch.Length : 0;
             return error;
         }
         sent = 0;
@@ -104,7 +104,7 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
             return SocketError.MessageSize;
         try
         {
-            return IsDisposed ? SocketError.OperationAborted : ToSocketError(Send(train, segment, NameOf(to), out sent));
+            return IsDisposed ? SocketError.OperationAborted : ToSocketError(Send(batch, segment, NameOf(to), out sent));
         }
         catch (ObjectDisposedException)
         {
@@ -112,17 +112,17 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
         }
     }
 
-    public SocketError SendTrain(Span<byte> train, DatagramParts parts, int segment, SocketAddress to, out int sent)
+    public SocketError SendBatch(Span<byte> batch, DatagramParts parts, int segment, SocketAddress to, out int sent)
     {
-        var isWhole = train.Length <= segment || segment < _segmentationLimit;
+        var isWhole = batch.Length <= segment || segment < _segmentationLimit;
         var mayGather = parts.Count > 0 && isWhole && segment <= LargestSent;
-        if (mayGather && TryGather(train, parts, segment, to, out var error))
+        if (mayGather && TryGather(batch, parts, segment, to, out var error))
         {
-            sent = error == SocketError.Success ? train.Length : 0;
+            sent = error == SocketError.Success ? batch.Length : 0;
             return error;
         }
-        parts.CopyTo(train);
-        return SendTrain(train, segment, to, out sent);
+        parts.CopyTo(batch);
+        return SendBatch(batch, segment, to, out sent);
     }
 
     /// <exception cref="SocketException">The system can't watch another socket.</exception>
@@ -132,7 +132,7 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
         _poller.Add(this);
     }
 
-    public void Drain(TrainReceiver receiver)
+    public void Drain(BatchReceiver receiver)
     {
         var buffer = _pool.Rent();
         try
@@ -189,16 +189,16 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
     private SocketAddress? NameOf(SocketAddress to) => IsConnected ? null : to;
 
     /// <returns>False if the system refuses segmentation. The parts must then be copied.</returns>
-    private bool TryGather(ReadOnlySpan<byte> train, DatagramParts parts, int segment, SocketAddress to, out SocketError error)
+    private bool TryGather(ReadOnlySpan<byte> batch, DatagramParts parts, int segment, SocketAddress to, out SocketError error)
     {
         error = SocketError.OperationAborted;
         try
         {
             if (IsDisposed)
                 return true;
-            var result = _sender.SendGathered(train, parts, segment, NameOf(to));
+            var result = _sender.SendGathered(batch, parts, segment, NameOf(to));
             error = ToSocketError(result);
-            return train.Length <= segment || !IsSegmentationRefused(result);
+            return batch.Length <= segment || !IsSegmentationRefused(result);
         }
         catch (ObjectDisposedException)
         {
@@ -209,19 +209,19 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
     // The device doesn't support segmentation, or the kernel refuses it for these datagrams.
     private static bool IsSegmentationRefused(int error) => error is InputOutput or Invalid or NotSupported or MessageSize;
 
-    private int Send(ReadOnlySpan<byte> train, int segment, SocketAddress? to, out int sent)
+    private int Send(ReadOnlySpan<byte> batch, int segment, SocketAddress? to, out int sent)
     {
         var refusal = 0;
         if (segment < _segmentationLimit)
         {
-            refusal = _sender.SendSegmented(train, segment, to);
+            refusal = _sender.SendSegmented(batch, segment, to);
             if (!IsSegmentationRefused(refusal))
             {
-                sent = refusal == 0 ? train.Length : 0;
+                sent = refusal == 0 ? batch.Length : 0;
                 return refusal;
             }
         }
-        var error = _sender.SendSeparately(train, segment, to, out sent);
+        var error = _sender.SendSeparately(batch, segment, to, out sent);
         if (refusal != 0 && sent > 0)
             DisableSegmentation(refusal, segment);
         return error;
@@ -239,7 +239,7 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
             _segmentationRefused?.Invoke(LocalEndPoint, ToSocketError(error));
     }
 
-    private void Drain(TrainReceiver receiver, IDatagramHandler handler, ref ReceiveBuffer buffer)
+    private void Drain(BatchReceiver receiver, IDatagramHandler handler, ref ReceiveBuffer buffer)
     {
         // A socket that is readable in consecutive polls probably has several datagrams.
         var isBusy = receiver.Polls - _lastPoll <= 1;
@@ -247,9 +247,9 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
         var taken = 0;
         for (var i = 0; i < MaximumReceives && taken < MaximumBytes;)
         {
-            // Only the first train can stay in its buffer, so receive one at a time while there are long trains. A connected
+            // Only the first batch can stay in its buffer, so receive one at a time while there are long batches. A connected
             // socket also receives one at a time, because the kernel has already coalesced the datagrams of its peer.
-            var wanted = isBusy && !IsConnected && _trainsSinceLong >= TrainReceiver.MaximumTrains ? TrainReceiver.MaximumTrains : 1;
+            var wanted = isBusy && !IsConnected && _batchesSinceLong >= BatchReceiver.MaximumBatches ? BatchReceiver.MaximumBatches : 1;
             int error, received;
             lock (_closing)
             {
@@ -286,33 +286,33 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
         handler.OnBatchEnd();
     }
 
-    /// <summary>Passes the received datagrams to the handler. It can only keep a reference to the first train.</summary>
+    /// <summary>Passes the received datagrams to the handler. It can only keep a reference to the first batch.</summary>
     /// <returns>The number of bytes.</returns>
-    private int Deliver(IDatagramHandler handler, TrainReceiver receiver, int received, ReceiveBuffer first, out bool isSingle)
+    private int Deliver(IDatagramHandler handler, BatchReceiver receiver, int received, ReceiveBuffer first, out bool isSingle)
     {
         var taken = 0;
         isSingle = false;
         for (var i = 0; i < received; i++)
         {
-            var train = receiver.Take(i, IsConnected ? null : _source, out var segment);
+            var batch = receiver.Take(i, IsConnected ? null : _source, out var segment);
             var memory = i == 0 && first.ShouldKeep ? first : null;
-            isSingle = train.Length <= segment;
+            isSingle = batch.Length <= segment;
             if (receiver.Dropped != 0 && receiver.Dropped != _dropped)
             {
                 // The system's counter overflows after 2^32.
                 _overflowed?.Invoke(unchecked(receiver.Dropped - _dropped));
                 _dropped = receiver.Dropped;
             }
-            _trainsSinceLong = ReceiveBuffer.IsLong(train.Length) ? 0 : Math.Min(_trainsSinceLong + 1, TrainReceiver.MaximumTrains);
-            taken += train.Length;
+            _batchesSinceLong = ReceiveBuffer.IsLong(batch.Length) ? 0 : Math.Min(_batchesSinceLong + 1, BatchReceiver.MaximumBatches);
+            taken += batch.Length;
             var offset = 0;
             do
             {
-                var length = Math.Min(segment, train.Length - offset);
-                handler.OnDatagram(train.Slice(offset, length), _source, memory);
+                var length = Math.Min(segment, batch.Length - offset);
+                handler.OnDatagram(batch.Slice(offset, length), _source, memory);
                 offset += length;
             }
-            while (offset < train.Length);
+            while (offset < batch.Length);
         }
         return taken;
     }

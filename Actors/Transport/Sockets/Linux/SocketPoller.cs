@@ -26,7 +26,7 @@ internal sealed unsafe partial class SocketPoller : ISleeper, ISocketPoller
     private readonly ConcurrentDictionary<ulong, IPolledSocket> _sockets = new();
     private readonly ConcurrentDictionary<IPolledSocket, ulong> _ids = new();
     private readonly byte[] _events = GC.AllocateUninitializedArray<byte>(MaximumEvents * _eventSize, pinned: true);
-    private readonly TrainReceiver _receiver = new(SystemCalls.Instance);
+    private readonly BatchReceiver _receiver = new(SystemCalls.Instance);
     private readonly LinuxSleeper _sleeper;
     private readonly SafeFileHandle _poll;
     private long _lastId;

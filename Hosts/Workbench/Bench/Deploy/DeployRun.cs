@@ -158,7 +158,7 @@ internal sealed class DeployRun(ProcessCluster cluster, int share, CancellationT
             await Task.Delay(rest, cancelled);
         _timeline.Add("all nodes stop sending");
         sending.Stop();
-        var noted = await cluster.SettleAsync(1.5 * Cart.Patience);
+        var noted = await cluster.SettleAsync(1.5 * Cart.TimeLimit);
 
         var kinds = Ledger.Judge(Ledger.WithJournal(noted, await store.ReadAsync(cancelled)));
         var result = new DeployResult(kinds, sending.Elapsed, _replacements, _timeline);

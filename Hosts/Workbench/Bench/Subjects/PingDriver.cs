@@ -31,7 +31,7 @@ internal sealed class PingDriver(BenchOptions options, Action<byte[]> send)
     private const int Nines = 5;
 
     // Answers don't take longer, even on a busy machine.
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(15);
 
     private readonly LongHistogram _warmUp = Latencies.NewHistogram();
     private readonly LongHistogram _measured = Latencies.NewHistogram();
@@ -54,9 +54,9 @@ internal sealed class PingDriver(BenchOptions options, Action<byte[]> send)
             await Background.RunAsync(() => SendPaced(cancellationToken));
         else
             SendNext(_started);
-        var limit = Task.Delay(IsPaced ? _patience : options.WarmUp + options.Time + _patience, cancellationToken);
+        var limit = Task.Delay(IsPaced ? _timeLimit : options.WarmUp + options.Time + _timeLimit, cancellationToken);
         if (await Task.WhenAny(_done.Task, limit) == limit)
-            throw new CommandException($"a ping was not answered within {Human.Duration(_patience)}");
+            throw new CommandException($"a ping was not answered within {Human.Duration(_timeLimit)}");
         var corrected = IsPaced ? _measured : Correct(_measured, _warmUp.NanosAt(50));
         double[] curve = [.. Enumerable.Range(0, (Nines * PointsPerNine) + 1)
             .Select(i => corrected.NanosAt(100 * (1 - Math.Pow(10, -(double)i / PointsPerNine))) / 1_000.0)];

@@ -31,7 +31,7 @@ internal sealed class ControlConnection(Socket socket) : IDisposable
     public const int MaximumLine = 128;
 
     /// <summary>How long the other side may be silent. This connection shares a full link with the measured messages.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(30);
 
     private readonly SemaphoreSlim _turn = new(1);
 
@@ -60,10 +60,10 @@ internal sealed class ControlConnection(Socket socket) : IDisposable
 
     /// <exception cref="ControlException">The connection has failed.</exception>
     public Task WriteAsync(string line, CancellationToken cancelled) =>
-        WithinPatienceAsync(async limit => await socket.SendAsync(Encoding.ASCII.GetBytes(line + '\n'), limit), cancelled);
+        WithinTimeLimitAsync(async limit => await socket.SendAsync(Encoding.ASCII.GetBytes(line + '\n'), limit), cancelled);
 
     /// <exception cref="ControlException">The connection has failed, or the line is invalid.</exception>
-    public Task<string> ReadAsync(CancellationToken cancelled) => WithinPatienceAsync(
+    public Task<string> ReadAsync(CancellationToken cancelled) => WithinTimeLimitAsync(
         async limit =>
         {
             var line = new byte[MaximumLine];
@@ -82,17 +82,17 @@ internal sealed class ControlConnection(Socket socket) : IDisposable
 
     public void Dispose() => socket.Dispose();
 
-    private static async Task<T> WithinPatienceAsync<T>(Func<CancellationToken, Task<T>> work, CancellationToken cancelled)
+    private static async Task<T> WithinTimeLimitAsync<T>(Func<CancellationToken, Task<T>> work, CancellationToken cancelled)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancelled);
-        limit.CancelAfter(Patience);
+        limit.CancelAfter(TimeLimit);
         try
         {
             return await work(limit.Token);
         }
         catch (OperationCanceledException) when (!cancelled.IsCancellationRequested)
         {
-            throw new ControlException($"it was silent for {Patience.TotalSeconds} s");
+            throw new ControlException($"it was silent for {TimeLimit.TotalSeconds} s");
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {

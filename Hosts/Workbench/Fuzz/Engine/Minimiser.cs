@@ -8,7 +8,7 @@ namespace ActorUdp.Workbench.Fuzz.Engine;
 /// </summary>
 internal static class Minimiser
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(10);
 
     public static byte[] Minimise(FuzzTarget target, byte[] input, string invariant)
     {
@@ -29,7 +29,7 @@ internal static class Minimiser
 
         bool TryKeep(byte[] candidate)
         {
-            var breaks = Stopwatch.GetElapsedTime(started) < _patience && target.Check(candidate, trail)?.Invariant == invariant;
+            var breaks = Stopwatch.GetElapsedTime(started) < _timeLimit && target.Check(candidate, trail)?.Invariant == invariant;
             input = breaks ? candidate : input;
             return breaks;
         }

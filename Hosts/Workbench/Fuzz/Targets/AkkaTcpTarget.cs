@@ -40,7 +40,7 @@ internal static class AkkaTcpTarget
     private static async Task ReadRecordsAsync(byte[] input, FuzzTrail trail)
     {
         using var stream = new MemoryStream(input);
-        using var carrier = new TlsCarrier(stream);
+        using var carrier = new TlsInnerStream(stream);
         carrier.BeginHandshake(PipeScheduler.Inline);
         var (read, count) = (new byte[input.Length], 0);
         try

@@ -86,7 +86,7 @@ internal static class ParityNode
     private static async Task<Outcome> JoinAsync(ActorSystem system, string seed)
     {
         var cluster = Cluster.Get(system);
-        using var limit = new CancellationTokenSource(NodeActions.LongPatience);
+        using var limit = new CancellationTokenSource(NodeActions.LongTimeLimit);
         try
         {
             await cluster.JoinAsync(seed == "self" ? cluster.SelfAddress : Address.Parse(seed), limit.Token).ConfigureAwait(false);

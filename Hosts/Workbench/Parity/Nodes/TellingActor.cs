@@ -11,16 +11,16 @@ internal sealed class TellingActor : UntypedActor
     private int _answers;
     private int _last;
 
-    public TellingActor(IActorRef to, int count, TimeSpan patience, TaskCompletionSource<Outcome> result)
+    public TellingActor(IActorRef to, int count, TimeSpan timeLimit, TaskCompletionSource<Outcome> result)
     {
         _to = to;
         _count = count;
         _result = result;
-        Context.SetReceiveTimeout(patience);
+        Context.SetReceiveTimeout(timeLimit);
     }
 
-    public static Props Create(IActorRef to, int count, TimeSpan patience, TaskCompletionSource<Outcome> result) =>
-        Props.Create(() => new TellingActor(to, count, patience, result));
+    public static Props Create(IActorRef to, int count, TimeSpan timeLimit, TaskCompletionSource<Outcome> result) =>
+        Props.Create(() => new TellingActor(to, count, timeLimit, result));
 
     protected override void PreStart()
     {

@@ -31,7 +31,7 @@ internal static class Workers
     /// <summary>Blocks actors on the default dispatcher until <see cref="Release"/>.</summary>
     public static async Task<Outcome> BlockAsync(ActorSystem system)
     {
-        _ = InActors(system, () => _released.GetOrCreateValue(system).Wait(NodeActions.LongPatience));
+        _ = InActors(system, () => _released.GetOrCreateValue(system).Wait(NodeActions.LongTimeLimit));
         await Task.Delay(_spreading).ConfigureAwait(false);
         return Outcome.Best("blocked");
     }

@@ -43,9 +43,9 @@ internal abstract record FailoverMessage(AkkaUid From, ulong Secret)
         {
             Kind.Request => new Request(from, secret, Address: data),
             Kind.Offer => new Offer(from, secret, Port: number, Ticket: data, IsOwnAddress: value == 1),
-            Kind.Question => new Question(from, secret, subject, Ballot: number, HasProof: value == 1),
+            Kind.Question => new Question(from, secret, subject, Round: number, HasProof: value == 1),
             Kind.Answer => new Answer(
-                from, secret, subject, Ballot: number, (Vote)(value & ~RemovedBit), (value & RemovedBit) != 0,
+                from, secret, subject, Round: number, (Vote)(value & ~RemovedBit), (value & RemovedBit) != 0,
                 DoubtMilliseconds: (long)UInt128.Min(data, long.MaxValue)),
             Kind.Beat => new Beat(from),
             Kind.List => ReadList(from, count: number, bytes[Size..]),
@@ -57,9 +57,9 @@ internal abstract record FailoverMessage(AkkaUid From, ulong Secret)
     {
         Request request => Write(Kind.Request, data: request.Address),
         Offer offer => Write(Kind.Offer, Convert.ToByte(offer.IsOwnAddress), number: offer.Port, data: offer.Ticket),
-        Question question => Write(Kind.Question, Convert.ToByte(question.HasProof), question.Suspect, question.Ballot),
+        Question question => Write(Kind.Question, Convert.ToByte(question.HasProof), question.Suspect, question.Round),
         Answer answer => Write(
-            Kind.Answer, (byte)((byte)answer.Vote | (answer.HasSeenRemoval ? RemovedBit : 0)), answer.Suspect, answer.Ballot,
+            Kind.Answer, (byte)((byte)answer.Vote | (answer.HasSeenRemoval ? RemovedBit : 0)), answer.Suspect, answer.Round,
             (ulong)answer.DoubtMilliseconds),
         SuspectList list => WriteList(list.Entries),
         _ => Write(Kind.Beat),
@@ -110,15 +110,15 @@ internal abstract record FailoverMessage(AkkaUid From, ulong Secret)
     public sealed record Offer(AkkaUid From, ulong Secret, int Port, UInt128 Ticket, bool IsOwnAddress)
         : FailoverMessage(From, Secret);
 
-    /// <summary>Asks for a vote about a suspect. The number of the ballot identifies the sender's suspicion.</summary>
-    public sealed record Question(AkkaUid From, ulong Secret, AkkaUid Suspect, int Ballot, bool HasProof)
+    /// <summary>Asks for a vote about a suspect. The number of the round identifies the sender's suspicion.</summary>
+    public sealed record Question(AkkaUid From, ulong Secret, AkkaUid Suspect, int Round, bool HasProof)
         : FailoverMessage(From, Secret);
 
     /// <summary>
     /// A vote. It also says whether the sender has seen the suspect's removal, and for how long no singleton may start early.
     /// </summary>
     public sealed record Answer(
-        AkkaUid From, ulong Secret, AkkaUid Suspect, int Ballot, Vote Vote, bool HasSeenRemoval, long DoubtMilliseconds)
+        AkkaUid From, ulong Secret, AkkaUid Suspect, int Round, Vote Vote, bool HasSeenRemoval, long DoubtMilliseconds)
         : FailoverMessage(From, Secret);
 
     /// <summary>Questions and answers about several suspects.</summary>

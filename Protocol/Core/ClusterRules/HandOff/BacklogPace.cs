@@ -4,18 +4,18 @@ namespace ActorUdp.Protocol;
 /// Estimates how long actors need for the messages that wait now. Each actor has the pace that it has shown since it last had none.
 /// An actor that has taken no message since then needs nothing, because more time may not help it. Pure. Nanoseconds.
 /// </summary>
-/// <param name="families">Looks at the actors.</param>
-internal sealed class BacklogPace<TActor>(Families<TActor> families)
+/// <param name="trees">Looks at the actors.</param>
+internal sealed class BacklogPace<TActor>(ActorTrees<TActor> trees)
     where TActor : notnull
 {
     private Dictionary<TActor, Progress> _waiting = [];
 
-    /// <summary>The time that the slowest actor of the families needs. Call it regularly.</summary>
+    /// <summary>The time that the slowest actor of the trees needs. Call it regularly.</summary>
     public long TimeNeeded(IEnumerable<TActor> heads, long now)
     {
         var earlier = _waiting;
         _waiting = [];
-        families.Look(heads, now, (actor, load) =>
+        trees.Look(heads, now, (actor, load) =>
         {
             if (load.Backlog > 0)
                 _waiting[actor] = earlier.TryGetValue(actor, out var progress) ? progress.With(load) : new(now, 0, load);

@@ -1,6 +1,6 @@
 namespace ActorUdp.Protocol;
 
-/// <summary>What the waiting messages of a family are.</summary>
+/// <summary>What the waiting messages of an actor tree are.</summary>
 internal enum BacklogKind
 {
     /// <summary>They get fewer, or are too many for the drain. Waiting can help.</summary>
@@ -14,7 +14,7 @@ internal enum BacklogKind
 }
 
 /// <summary>
-/// Tells a backlog from a steady stream. In both cases, a mailbox is never empty. So this compares, for each actor of a family, how
+/// Tells a backlog from steady traffic. In both cases, a mailbox is never empty. So this compares, for each actor of a tree, how
 /// many messages it takes in a period with how many wait. Pure. Nanoseconds.
 /// </summary>
 /// <param name="beganAt">The time of the first look.</param>
@@ -34,10 +34,10 @@ internal sealed class BacklogTrend<TActor>(long beganAt)
     private bool _isFirstLook = true;
     private int _withoutGain;
 
-    /// <summary>Whether an actor has worked a backlog off, also if a stream has remained.</summary>
+    /// <summary>Whether an actor has processed a backlog, also if steady traffic has remained.</summary>
     public bool HasFallen { get; private set; }
 
-    /// <summary>Call it for each actor of the family, and then <see cref="EndLook"/>.</summary>
+    /// <summary>Call it for each actor of the tree, and then <see cref="EndLook"/>.</summary>
     public void Observe(TActor actor, ActorLoad load)
     {
         if (!_actors.TryGetValue(actor, out var progress))
@@ -93,7 +93,7 @@ internal sealed class BacklogTrend<TActor>(long beganAt)
     /// <summary>The waiting messages of one actor in the current period.</summary>
     private sealed class Progress(ActorLoad first, int atStart)
     {
-        // A stream varies a little. So a backlog only falls clearly if it loses one for so many messages that the actor takes.
+        // Steady traffic varies a little. So a backlog only falls clearly if it loses one for so many messages that the actor takes.
         private const int TakenForEachGain = 8;
 
         private ActorLoad _last = first;

@@ -1,18 +1,18 @@
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// Decides when a leaving node has worked off its backlogs. It still serves meanwhile, so callers notice nothing, and a busy
-/// node is never idle as a whole. So each family only has to be without a backlog once. Pure. Nanoseconds.
+/// Decides when a leaving node has processed its backlogs. It still serves meanwhile, so callers notice nothing, and a busy
+/// node is never idle as a whole. So each actor tree only has to be without a backlog once. Pure. Nanoseconds.
 /// </summary>
-/// <param name="families">Looks at the actors.</param>
+/// <param name="trees">Looks at the actors.</param>
 /// <param name="list">The entities or singletons that exist now.</param>
-internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerable<TActor>> list)
+internal sealed class Backlogs<TActor>(ActorTrees<TActor> trees, Func<IEnumerable<TActor>> list)
     where TActor : notnull
 {
     // Work that ends sooner is ordinary. A backlog that lasts so long may have caused others.
     private const long Long = MonotonicNanos.PerSecond / 2;
 
-    // The families of this round that aren't done.
+    // The actor trees of this round that aren't done.
     private readonly Dictionary<TActor, Backlog> _open = [];
     private readonly HashSet<TActor> _overloaded = [];
     private long _roundAt;
@@ -20,7 +20,7 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
     private int _rounds;
     private bool _needsRound = true;
 
-    // In each round, one of many busy families has a short backlog by chance. That must not cause rounds for ever.
+    // In each round, one of many busy actor trees has a short backlog by chance. That must not cause rounds for ever.
     private long CausesRound => _rounds == 1 ? Long : HandOffLimits.Close;
 
     public bool AreWorkedOff(long now)
@@ -29,13 +29,13 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
             BeginRound(now);
         foreach (var (head, backlog) in _open)
         {
-            var work = families.Look([head], now, backlog.Trend.Observe);
+            var work = trees.Look([head], now, backlog.Trend.Observe);
             var kind = backlog.Trend.EndLook(now);
             backlog.Observe(work, now);
             if (kind == BacklogKind.Backlog && !backlog.IsOver(work))
                 continue;
 
-            // Beside the stream, another actor of the family may be stuck.
+            // Beside the steady traffic, another actor of the tree may be stuck.
             if (kind == BacklogKind.Stream && backlog.StandsStill)
                 continue;
             _open.Remove(head);
@@ -60,7 +60,7 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
         return othersWorkedUntil - _roundAt < Long;
     }
 
-    /// <summary>The families whose backlog has lasted, and is still there.</summary>
+    /// <summary>The actor trees whose backlog has lasted, and is still there.</summary>
     public HashSet<TActor> Unfinished(long now) => now - _roundAt >= Long ? [.. _overloaded, .. _open.Keys] : [.. _overloaded];
 
     private void BeginRound(long now)
@@ -86,7 +86,7 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
         /// <summary>The time until the last look that has found waiting messages.</summary>
         public long SeenFor => _seenAt - _beganAt;
 
-        public void Observe(in FamilyWork work, long now)
+        public void Observe(in TreeWork work, long now)
         {
             StandsStill = work.RequestsSince <= _beganAt && !(work.PileUpSince <= _beganAt);
             if (work.Backlog > 0)
@@ -94,6 +94,6 @@ internal sealed class Backlogs<TActor>(Families<TActor> families, Func<IEnumerab
         }
 
         /// <summary>Handlers that have begun after the backlog are ordinary work, for which the drain has time.</summary>
-        public bool IsOver(in FamilyWork work) => work.Backlog == 0 && !(work.HandlerSince <= _seenAt + HandOffLimits.Interval);
+        public bool IsOver(in TreeWork work) => work.Backlog == 0 && !(work.HandlerSince <= _seenAt + HandOffLimits.Interval);
     }
 }

@@ -17,7 +17,7 @@ internal sealed class HandOver(long askedAt)
     /// <param name="isConfirmed">Whether all proxies have answered. Their questions wait in the singleton's mailbox.</param>
     /// <param name="work">That of the singleton.</param>
     /// <param name="now">The current time.</param>
-    public bool IsOver(bool isConfirmed, in FamilyWork work, long now)
+    public bool IsOver(bool isConfirmed, in TreeWork work, long now)
     {
         if (isConfirmed && !work.IsBusy)
             return true;

@@ -22,7 +22,7 @@ internal interface IOwnMember
     bool IsExitSeen { get; }
 
     /// <summary>Whether it has sped up the gossip before it became Exiting.</summary>
-    bool HasHurried { get; }
+    bool HasSpedUpGossip { get; }
 
     AkkasLeaveTimes Times { get; }
 }
@@ -105,7 +105,7 @@ internal interface ILeavingNode<TActor>
     /// <summary>Whether each singleton's manager can ask the proxies for their last messages when it is about to stop.</summary>
     bool CanAskLate { get; }
 
-    /// <summary>Whether a proxy of this node holds messages for a singleton that its host hands over.</summary>
+    /// <summary>Whether a proxy of this node holds messages for a singleton that its home hands over.</summary>
     bool IsProxyHolding { get; }
 
     /// <summary>Whether it has a replicator on which other members count.</summary>

@@ -8,9 +8,9 @@ namespace ActorUdp.Protocol;
 /// A request that wasn't begun can be repeated safely. The estimate takes each running step to be about to end, so it errs
 /// towards going on. It knows nothing about a step that has never ended, so the actor pauses while such steps pile up.
 /// </remarks>
-/// <param name="families">Looks at the actor and its descendants.</param>
+/// <param name="trees">Looks at the actor and its descendants.</param>
 /// <param name="entity">The actor.</param>
-internal sealed class Intake<TActor>(Families<TActor> families, TActor entity)
+internal sealed class Intake<TActor>(ActorTrees<TActor> trees, TActor entity)
     where TActor : notnull
 {
     // The actors with work, each since it last had none.
@@ -66,7 +66,7 @@ internal sealed class Intake<TActor>(Families<TActor> families, TActor entity)
         _firstLookAt ??= now;
         var earlier = _working;
         _working = [];
-        families.Look([entity], now, (actor, load) =>
+        trees.Look([entity], now, (actor, load) =>
         {
             var mayBeginJobs = load.HasOwnWork && actor.Equals(entity);
             if (load.Work > 0 || mayBeginJobs)
@@ -99,7 +99,7 @@ internal sealed class Intake<TActor>(Families<TActor> families, TActor entity)
         if (_isClosed)
             return true;
 
-        // A steady stream only leaves a request or two in the stash. A pause would risk more than it can prevent.
+        // Steady traffic only leaves a request or two in the stash. A pause would risk more than it can prevent.
         var waiting = own.Kept - 1;
         return !_hasStepEnded && waiting > piledUp;
     }

@@ -8,7 +8,7 @@ internal sealed partial class Leave<TActor>
     private const long Second = MonotonicNanos.PerSecond;
 
     // Long enough for a coordinator or a singleton to move.
-    private const long MovePatience = 6 * Second;
+    private const long MoveTimeout = 6 * Second;
 
     // An exiting node is removed as soon as it is unreachable, which by default takes longer.
     private const long ShortLimit = 3 * Second;
@@ -36,28 +36,28 @@ internal sealed partial class Leave<TActor>
             Until = () => !node.AwaitsRoles,
             Limit = HandOffLimits.QuestionInterval,
         },
-        WorkOffEntities => new()
+        AwaitEntityBacklogs => new()
         {
             Applies = waitsLong,
-            Begin = () => _workOff = new(new(_families, () => node.Entities), budget),
+            Begin = () => _backlogWait = new(new(_trees, () => node.Entities), budget),
             While = MayServe,
             Until = AreEntitiesWorkedOff,
-            End = () => Unfinished = _workOff!.Unfinished(_now),
+            End = () => Unfinished = _backlogWait!.Unfinished(_now),
         },
         AwaitSingletons => new()
         {
             While = () => MayMove() && member.IsUp && MayFinishWork && !AreShardsLate(),
             Until = () => !node.IsProxyHolding,
-            Limit = MovePatience,
+            Limit = MoveTimeout,
         },
         MoveShards => new()
         {
             Begin = node.MoveShards,
             While = () => MayMove() && !AreShardsLate(),
             Until = () => node.HasMovedShards,
-            Limit = MovePatience,
+            Limit = MoveTimeout,
         },
-        WorkOffLast => WorkOffRule(applies: waitsLong && !node.AllActorsHaveSuccessors, LastActors),
+        AwaitLastBacklogs => BacklogRule(applies: waitsLong && !node.AllActorsHaveSuccessors, LastActors),
         DrainLast => new()
         {
             Applies = !node.AllActorsHaveSuccessors,
@@ -67,22 +67,22 @@ internal sealed partial class Leave<TActor>
             Limit = DrainTime,
         },
         MoveLastShards => new() { Begin = node.MoveLastShards, While = MayMove, Until = () => true },
-        AwaitOlder => new() { While = MayServe, Until = () => !node.IsSingletonOnItsWay, Limit = MovePatience },
+        AwaitOlder => new() { While = MayServe, Until = () => !node.IsSingletonOnItsWay, Limit = MoveTimeout },
         AwaitYounger => new()
         {
             Applies = node.HandsOver,
             While = () => MayServe() && TimeBeforeSingletons() > 0,
             Until = HaveYoungerExited,
-            Limit = MovePatience,
+            Limit = MoveTimeout,
         },
         FinishMoves => new()
         {
             Applies = node.HandsOver,
             While = MayServe,
             Until = () => !node.IsCoordinatorBusy,
-            Limit = MovePatience,
+            Limit = MoveTimeout,
         },
-        WorkOffSingletons => WorkOffRule(applies: waitsLong && node.HandsOver, () => node.Singletons),
+        AwaitSingletonBacklogs => BacklogRule(applies: waitsLong && node.HandsOver, () => node.Singletons),
         Announce => new()
         {
             Applies = IsUpAndFree && node.HandsOver,
@@ -99,34 +99,34 @@ internal sealed partial class Leave<TActor>
             Begin = () => _gossipAt = _now,
             While = ExitsInOrder,
             Until = IsExitSeen,
-            End = () => _lingers = node.SharesReplicator && node.RemembersEntities && ExitsInOrder(),
+            End = () => _keepsReplicator = node.SharesReplicator && node.RemembersEntities && ExitsInOrder(),
         },
         AwaitProxies => new() { While = ExitsInOrder, Until = () => !node.IsProxyHolding },
         Pad => new()
         {
-            Applies = waitsLong ? member.HasHurried || node.OthersLeave : node.ProxiesAwaitExit,
+            Applies = waitsLong ? member.HasSpedUpGossip || node.OthersLeave : node.ProxiesAwaitExit,
             While = () => ExitsInOrder() && budget.AllowsFences(_now),
             Until = () => _now - _phaseAt >= member.Times.Exit,
         },
-        Linger => new()
+        KeepReplicator => new()
         {
-            Begin = BeginToLinger,
-            While = () => _lingers && HasNoActors(),
+            Begin = BeginToKeepReplicator,
+            While = () => _keepsReplicator && HasNoActors(),
             Until = IsRemovalSeen,
             Limit = RemovalLimit,
-            End = () => _lingers = false,
+            End = () => _keepsReplicator = false,
         },
         SettleRelays => new() { While = HasNoActors, Until = () => node.AreRelaysSettled, Limit = HandOffLimits.Relays },
         FinishRelays => new() { Begin = node.FinishRelays, While = HasNoActors, Until = () => true },
         _ => null,
     };
 
-    private Rule WorkOffRule(bool applies, Func<IEnumerable<TActor>> actors) => new()
+    private Rule BacklogRule(bool applies, Func<IEnumerable<TActor>> actors) => new()
     {
         Applies = applies,
-        Begin = () => _workOff = new(new(_families, actors), budget),
+        Begin = () => _backlogWait = new(new(_trees, actors), budget),
         While = () => MayServe() && MayFinishWork,
-        Until = () => _workOff!.IsOver(member.Times.Singletons, budget.WorkTime(_now), _now),
+        Until = () => _backlogWait!.IsOver(member.Times.Singletons, budget.WorkTime(_now), _now),
     };
 
     private bool MayMove() => member.MayWait && budget.AllowsFences(_now);
@@ -157,7 +157,7 @@ internal sealed partial class Leave<TActor>
         return IsDrained(LastActors());
     }
 
-    private bool IsDrained(IEnumerable<TActor> actors) => _drain!.IsOver(_families.Look(actors, _now), _now) || !MayFinishWork;
+    private bool IsDrained(IEnumerable<TActor> actors) => _drain!.IsOver(_trees.Look(actors, _now), _now) || !MayFinishWork;
 
     /// <summary>How long the steps before those of the singletons may still take.</summary>
     private long TimeBeforeSingletons() => waitsLong && node.Singletons.Any()
@@ -167,7 +167,7 @@ internal sealed partial class Leave<TActor>
     private bool AreEntitiesWorkedOff()
     {
         // The time until a singleton counts as stuck runs from now, too.
-        _families.Look(node.Singletons, _now);
+        _trees.Look(node.Singletons, _now);
 
         // The callers of a stalled shard wait until the region stops, so they would pay for this time.
         if (node.IsShardStalled || !MayFinishWork)
@@ -177,7 +177,7 @@ internal sealed partial class Leave<TActor>
         var times = member.Times;
         var singletonTime = node.IsSingletonBehind ? _singletonPace.TimeNeeded(node.Singletons, _now) - HandOffLimits.Close : 0;
         var akkasWait = Math.Max(times.Regions, Math.Min(singletonTime, times.Regions + times.Singletons));
-        return _workOff!.IsOver(akkasWait, TimeBeforeSingletons(), _now);
+        return _backlogWait!.IsOver(akkasWait, TimeBeforeSingletons(), _now);
     }
 
     private bool AreShardsLate()
@@ -204,13 +204,13 @@ internal sealed partial class Leave<TActor>
         var mayBeOutdated = node.OthersLeave && Waited <= HandOffLimits.QuestionInterval;
         if (_left == 0 && !mayBeOutdated)
             return true;
-        Hurry();
+        SpeedUpGossip();
         return false;
     }
 
     private void BeginAnnouncement()
     {
-        _isHost = true;
+        _isHome = true;
         _hasHeldProxies = waitsLong;
         _drain = new(_now, HandOffLimits.SingletonClose);
         node.Announce(holdsProxies: waitsLong || !node.CanAskLate);
@@ -220,16 +220,16 @@ internal sealed partial class Leave<TActor>
     {
         // A member that is about to exit only answers afterwards.
         if (node.OthersLeave)
-            Hurry();
+            SpeedUpGossip();
 
-        // As one family, because they may give each other work. This node is Up, so no other manager is about to start them.
+        // As one actor tree, because they may give each other work. This node is Up, so no other manager is about to start them.
         if (waitsLong && !IsDrained(node.Singletons))
         {
             _progressAt = _now;
             return false;
         }
 
-        // The host of another role may have announced its exit at the same time.
+        // The home of another role may have announced its exit at the same time.
         return !LacksAnswer() && !node.IsSingletonOnItsWay;
     }
 
@@ -246,7 +246,7 @@ internal sealed partial class Leave<TActor>
     }
 
     /// <summary>
-    /// Gossip keeps Akka's pace, because other actors use that time. A node only hurries it if somebody pays for the wait.
+    /// Gossip keeps Akka's pace, because other actors use that time. A node only speeds it up if somebody pays for the wait.
     /// </summary>
     private bool HasBecomeExiting()
     {
@@ -255,11 +255,11 @@ internal sealed partial class Leave<TActor>
         node.AskWhoStays();
 
         // Akka prefers members that haven't seen the gossip, so one that has just ended gets most of it.
-        var isAwaited = node.OthersLeave || (_isHost && node.ProxiesAwaitExit);
+        var isAwaited = node.OthersLeave || (_isHome && node.ProxiesAwaitExit);
 
         // After the timeout of this phase, the singletons would stop without a hand-over.
-        if (isAwaited || (_isHost && Waited >= _phaseLimit / 2))
-            Hurry();
+        if (isAwaited || (_isHome && Waited >= _phaseLimit / 2))
+            SpeedUpGossip();
         return false;
     }
 
@@ -268,13 +268,13 @@ internal sealed partial class Leave<TActor>
         if (member.IsExitSeen)
             return Waited >= SettleTime;
         _progressAt = _now;
-        Hurry();
+        SpeedUpGossip();
         return false;
     }
 
-    private void BeginToLinger()
+    private void BeginToKeepReplicator()
     {
-        if (_lingers)
+        if (_keepsReplicator)
             node.AskForRemoval();
     }
 

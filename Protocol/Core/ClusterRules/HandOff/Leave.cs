@@ -13,18 +13,18 @@ namespace ActorUdp.Protocol;
 /// <param name="watch">Begins to look at actors.</param>
 /// <param name="waitsLong">Whether it waits for backlogs. Otherwise, actors get <see cref="HandOffLimits.Brief"/>.</param>
 internal sealed partial class Leave<TActor>(
-    ILeavingNode<TActor> node, IOwnMember member, LeaveBudget budget, Func<Families<TActor>> watch, bool waitsLong)
+    ILeavingNode<TActor> node, IOwnMember member, LeaveBudget budget, Func<ActorTrees<TActor>> watch, bool waitsLong)
     where TActor : notnull
 {
     private const long GossipInterval = MonotonicNanos.PerSecond / 10;
 
-    private readonly Families<TActor> _families = watch();
+    private readonly ActorTrees<TActor> _trees = watch();
 
     // It has its own watch, so that its looks make no singleton count as stuck sooner.
     private readonly BacklogPace<TActor> _singletonPace = new(watch());
 
     private volatile LeaveStep _step;
-    private volatile bool _lingers;
+    private volatile bool _keepsReplicator;
     private volatile bool _hasHeldProxies;
     private long _regionsEndAt = long.MaxValue;
     private long _now;
@@ -32,14 +32,14 @@ internal sealed partial class Leave<TActor>(
     private long _phaseLimit;
     private long _gossipAt = long.MinValue;
     private long _owedAt = long.MinValue / 2;
-    private bool _isHost;
+    private bool _isHome;
 
     // These belong to the current step.
     private Rule? _rule;
     private long _progressAt;
     private int _left;
-    private WorkOff<TActor>? _workOff;
-    private FamilyDrain? _drain;
+    private BacklogWait<TActor>? _backlogWait;
+    private ActorTreeDrain? _drain;
 
     public LeaveStep Step => _step;
 
@@ -51,9 +51,9 @@ internal sealed partial class Leave<TActor>(
     public long DrainTime => waitsLong ? HandOffLimits.Close : HandOffLimits.Brief;
 
     /// <summary>Knows which actors have been stuck since the shutdown began; null before that.</summary>
-    public Families<TActor>? Families => _step == NotBegun ? null : _families;
+    public ActorTrees<TActor>? ActorTrees => _step == NotBegun ? null : _trees;
 
-    /// <summary>The entities that haven't worked off their backlog before the shards closed.</summary>
+    /// <summary>The entities that haven't processed their backlog before the shards closed.</summary>
     public IReadOnlySet<TActor> Unfinished { get; private set; } = new HashSet<TActor>();
 
     /// <summary>Whether this node no longer waits for any other one before it becomes Leaving.</summary>
@@ -63,7 +63,7 @@ internal sealed partial class Leave<TActor>(
     public bool HasHeldProxies => _hasHeldProxies;
 
     /// <summary>Whether the replicator must outlive the membership.</summary>
-    public bool Lingers => _lingers;
+    public bool KeepsReplicator => _keepsReplicator;
 
     // Since the step began, or last made progress.
     private long Waited => _now - _progressAt;
@@ -73,7 +73,7 @@ internal sealed partial class Leave<TActor>(
     /// <param name="now">The current time.</param>
     public bool IsOverdue(long ignoredFor, long now)
     {
-        var isIgnored = !waitsLong && ignoredFor >= MovePatience;
+        var isIgnored = !waitsLong && ignoredFor >= MoveTimeout;
         return now >= Volatile.Read(ref _regionsEndAt) && (isIgnored || !member.MayWait);
     }
 
@@ -139,7 +139,7 @@ internal sealed partial class Leave<TActor>(
         _left = left;
     }
 
-    private void Hurry()
+    private void SpeedUpGossip()
     {
         if (_now < _gossipAt)
             return;

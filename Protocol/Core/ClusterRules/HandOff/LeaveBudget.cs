@@ -56,7 +56,7 @@ internal sealed class LeaveBudget(long total, bool isGuess = false)
         return WorkTime(now) - Math.Min(share, HandOffLimits.SingletonClose);
     }
 
-    /// <summary>Whether a backlog may still be worked off. Some never end, so they get at most half of the grace period.</summary>
+    /// <summary>Whether a backlog may still be processed. Some never end, so they get at most half of the grace period.</summary>
     /// <param name="akkasWait">How long Akka may wait for the actors after their stop message.</param>
     /// <param name="now">The current time.</param>
     public bool AllowsBacklog(long akkasWait, long now)

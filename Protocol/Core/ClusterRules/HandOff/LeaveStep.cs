@@ -2,7 +2,7 @@ namespace ActorUdp.Protocol;
 
 /// <summary>
 /// The steps of a <see cref="Leave{TActor}"/>, in their order. At those that begin with <c>Akka</c>, it rests while Akka's own
-/// phases run. Those that begin with <c>WorkOff</c> belong to the long waits.
+/// phases run. Those that end with <c>Backlogs</c> belong to the long waits.
 /// </summary>
 internal enum LeaveStep
 {
@@ -10,7 +10,7 @@ internal enum LeaveStep
 
     /// <summary>With several roles, the answers decide which shards move first.</summary>
     AskWhoStays,
-    WorkOffEntities,
+    AwaitEntityBacklogs,
 
     /// <summary>An entity may need a singleton that is moving.</summary>
     AwaitSingletons,
@@ -19,7 +19,7 @@ internal enum LeaveStep
     MoveShards,
 
     /// <summary>Actors without a successor have run so far. They finish together, while they can still send to each other.</summary>
-    WorkOffLast,
+    AwaitLastBacklogs,
     DrainLast,
     MoveLastShards,
     AkkaStopsRegions,
@@ -32,7 +32,7 @@ internal enum LeaveStep
 
     /// <summary>The next coordinator wouldn't know about a shard that is half moved.</summary>
     FinishMoves,
-    WorkOffSingletons,
+    AwaitSingletonBacklogs,
 
     /// <summary>All members learn that singletons will move. With the long waits, their proxies hold from now on.</summary>
     Announce,
@@ -53,7 +53,7 @@ internal enum LeaveStep
     AkkaExits,
 
     /// <summary>The stores of remembered entities count on this node's replicator until they have seen its removal.</summary>
-    Linger,
+    KeepReplicator,
     SettleRelays,
     FinishRelays,
     AkkaTerminates,

@@ -1,7 +1,7 @@
 namespace ActorUdp.Protocol;
 
 /// <summary>What a singleton's proxy knows about the singleton's node.</summary>
-internal enum SingletonHost
+internal enum SingletonHome
 {
     /// <summary>The proxy looks for the singleton.</summary>
     Unknown,
@@ -15,7 +15,7 @@ internal enum SingletonHost
 }
 
 /// <summary>
-/// Decides when a singleton's proxy holds messages back: from the news that the host leaves, until the next singleton is found.
+/// Decides when a singleton's proxy holds messages back: from the news that the home leaves, until the next singleton is found.
 /// At each limit, the proxy gets all of them, and does what it would have done without this class. Pure.
 /// </summary>
 internal sealed class ProxyHold
@@ -33,26 +33,26 @@ internal sealed class ProxyHold
     /// <summary>Whether <see cref="Update"/> must be called again soon.</summary>
     public bool IsActive => _since is not null;
 
-    /// <summary>The host has made a step towards its exit. The next one begins at a time, when its singletons have finished.</summary>
+    /// <summary>The home has made a step towards its exit. The next one begins at a time, when its singletons have finished.</summary>
     public void OnStep(MonotonicNanos next) => _since = next.Value;
 
-    /// <param name="host">What the proxy knows.</param>
+    /// <param name="home">What the proxy knows.</param>
     /// <param name="held">How many messages wait.</param>
     /// <param name="isNeeded">Whether entities of this node are finishing their requests, and may need the singleton.</param>
     /// <param name="now">The current time.</param>
-    public void Update(SingletonHost host, int held, bool isNeeded, MonotonicNanos now)
+    public void Update(SingletonHome home, int held, bool isNeeded, MonotonicNanos now)
     {
-        _since = host switch
+        _since = home switch
         {
-            SingletonHost.Leaves => _since ?? now.Value,
-            SingletonHost.IsStuck => now.Value,
-            SingletonHost.Unknown when now.Value - _since < SearchLimit => _since,
+            SingletonHome.Leaves => _since ?? now.Value,
+            SingletonHome.IsStuck => now.Value,
+            SingletonHome.Unknown when now.Value - _since < SearchLimit => _since,
             _ => null,
         };
-        IsHolding = held < HandOffLimits.Held && host switch
+        IsHolding = held < HandOffLimits.Held && home switch
         {
-            SingletonHost.Leaves => now.Value - _since < StepLimit && (IsHolding || !isNeeded),
-            SingletonHost.Unknown => IsActive,
+            SingletonHome.Leaves => now.Value - _since < StepLimit && (IsHolding || !isNeeded),
+            SingletonHome.Unknown => IsActive,
             _ => false,
         };
     }

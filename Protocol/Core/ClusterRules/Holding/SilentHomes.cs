@@ -81,14 +81,14 @@ internal sealed class SilentHomes<TMessage, THome>(IHoldingActor<TMessage, THome
     // A held message causes one sooner. If it had been sent, it would have found the end of an outage, too.
     private const long ShortestPause = LongestPause / 20;
 
-    private readonly Dictionary<THome, Doubt> _doubts = [];
+    private readonly Dictionary<THome, Silence> _silences = [];
 
     // The shards whose messages wait.
     private readonly Dictionary<string, THome> _homes = [];
     private Queue<HeldMessage<TMessage, THome>> _held = new();
 
     /// <summary>Whether <see cref="Poll"/> must be called again soon, and after each change of a home.</summary>
-    public bool IsActive => _doubts.Count + _homes.Count > 0;
+    public bool IsActive => _silences.Count + _homes.Count > 0;
 
     /// <summary>How many messages wait. Any thread may read it.</summary>
     public int Count => _held.Count;
@@ -119,7 +119,7 @@ internal sealed class SilentHomes<TMessage, THome>(IHoldingActor<TMessage, THome
     }
 
     /// <summary>A home has answered. Call <see cref="Poll"/> next.</summary>
-    public void OnAnswer(THome home) => _doubts.Remove(home);
+    public void OnAnswer(THome home) => _silences.Remove(home);
 
     /// <summary>Passes the oldest messages on until the others fit. Call it between any two messages of the actor.</summary>
     public void Trim()
@@ -136,9 +136,9 @@ internal sealed class SilentHomes<TMessage, THome>(IHoldingActor<TMessage, THome
     /// <summary>Releases the messages that no longer wait. Call it only between two messages of the actor.</summary>
     public void Poll(long now)
     {
-        foreach (var (home, doubt) in _doubts)
+        foreach (var (home, silence) in _silences)
         {
-            if (now - doubt.Since >= longest)
+            if (now - silence.Since >= longest)
                 Report(home, HoldingLimit.Time);
         }
         var shards = _homes.Count;
@@ -153,11 +153,11 @@ internal sealed class SilentHomes<TMessage, THome>(IHoldingActor<TMessage, THome
             ReleaseOthers();
 
         // A doubt that is given up stays, or the same silence would begin another one.
-        foreach (var (home, doubt) in _doubts)
+        foreach (var (home, silence) in _silences)
         {
-            var isNeeded = doubt.IsGivenUp ? actor.IsSilent(home) : _homes.ContainsValue(home);
+            var isNeeded = silence.IsGivenUp ? actor.IsSilent(home) : _homes.ContainsValue(home);
             if (!isNeeded)
-                _doubts.Remove(home);
+                _silences.Remove(home);
         }
     }
 
@@ -165,18 +165,18 @@ internal sealed class SilentHomes<TMessage, THome>(IHoldingActor<TMessage, THome
     public void ReleaseAll()
     {
         _homes.Clear();
-        _doubts.Clear();
+        _silences.Clear();
         ReleaseOthers();
     }
 
     /// <summary>Whether messages for a home must wait. Its silence begins a doubt.</summary>
     private bool IsInDoubt(THome home, long now)
     {
-        if (_doubts.TryGetValue(home, out var doubt))
-            return !doubt.IsGivenUp;
+        if (_silences.TryGetValue(home, out var silence))
+            return !silence.IsGivenUp;
         if (most == 0 || !actor.IsSilent(home))
             return false;
-        _doubts[home] = new(now);
+        _silences[home] = new(now);
         actor.Ask(home);
         return true;
     }
@@ -197,14 +197,14 @@ internal sealed class SilentHomes<TMessage, THome>(IHoldingActor<TMessage, THome
 
     private bool Waits(string shard, THome home)
     {
-        if (_doubts.GetValueOrDefault(home) is not { IsGivenUp: false })
+        if (_silences.GetValueOrDefault(home) is not { IsGivenUp: false })
             return false;
         return actor.HomeOf(shard) is { } current ? current.Equals(home) : actor.WaitsForNextHome;
     }
 
     private void Report(THome home, HoldingLimit limit)
     {
-        if (_doubts.TryGetValue(home, out var doubt) && doubt.Reached.Add(limit))
+        if (_silences.TryGetValue(home, out var silence) && silence.Reached.Add(limit))
             actor.OnLimit(home, limit);
     }
 
@@ -220,13 +220,13 @@ internal sealed class SilentHomes<TMessage, THome>(IHoldingActor<TMessage, THome
     private void AskAgain(string shard, long pause, long now)
     {
         var home = _homes[shard];
-        if (!_doubts.TryGetValue(home, out var doubt) || now - doubt.AskedAt < pause || !home.Equals(actor.HomeOf(shard)))
+        if (!_silences.TryGetValue(home, out var silence) || now - silence.AskedAt < pause || !home.Equals(actor.HomeOf(shard)))
             return;
-        doubt.AskedAt = now;
+        silence.AskedAt = now;
         actor.Ask(home);
     }
 
-    private sealed class Doubt(long since)
+    private sealed class Silence(long since)
     {
         public long Since { get; } = since;
 

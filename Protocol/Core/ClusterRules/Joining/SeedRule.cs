@@ -7,8 +7,8 @@ namespace ActorUdp.Protocol;
 /// </summary>
 /// <param name="hasTcp">Whether an attempt also checks the TCP port.</param>
 /// <param name="usesTls">Whether an open port earns one wait. With TLS, a node may close connections without a word.</param>
-/// <param name="patience">How long an open port may stay silent.</param>
-internal sealed class SeedRule(bool hasTcp, bool usesTls, long patience)
+/// <param name="silenceLimit">How long an open port may stay silent.</param>
+internal sealed class SeedRule(bool hasTcp, bool usesTls, long silenceLimit)
 {
     private const long Never = long.MinValue;
 
@@ -36,7 +36,7 @@ internal sealed class SeedRule(bool hasTcp, bool usesTls, long patience)
     /// </summary>
     /// <param name="timeout">Akka's <c>seed-node-timeout</c>.</param>
     /// <param name="interval">The time between two rounds on a node that isn't busy.</param>
-    public bool OwesRound(long timeout, long interval) => !_hasAnswered && ++_rounds * interval < (_isTried ? timeout : patience);
+    public bool OwesRound(long timeout, long interval) => !_hasAnswered && ++_rounds * interval < (_isTried ? timeout : silenceLimit);
 
     /// <summary>The check of the TCP port begins, or an answer has made it unnecessary.</summary>
     public void OnTried() => (_rounds, _isTried) = (_isTried ? _rounds : 0, true);
@@ -73,5 +73,5 @@ internal sealed class SeedRule(bool hasTcp, bool usesTls, long patience)
     public void OnPortClosed(long began) => _hasPortFailed |= began > _life.At;
 
     /// <summary>The TCP port has accepted a connection. That is no life, because proxies do it for a node that is down.</summary>
-    public void OnPortOpen(long now) => _hasPortFailed = now - (_openSince ??= now) >= patience;
+    public void OnPortOpen(long now) => _hasPortFailed = now - (_openSince ??= now) >= silenceLimit;
 }

@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 namespace ActorUdp.Workbench.Bench.Subjects.Raw;
 
 /// <summary>
-/// Receives plain datagrams as fast as possible, and counts or returns them. Datagrams that don't fit into the socket's buffer
+/// Receives bare datagrams as fast as possible, and counts or returns them. Datagrams that don't fit into the socket's buffer
 /// are lost.
 /// </summary>
 internal sealed class RawReceiver : IReceivingEnd

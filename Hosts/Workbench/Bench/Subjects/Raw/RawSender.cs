@@ -6,7 +6,7 @@ using ActorUdp.Workbench.Tcp;
 namespace ActorUdp.Workbench.Bench.Subjects.Raw;
 
 /// <summary>
-/// Sends plain datagrams as fast as possible, without flow control. A blocking thread receives the answers to pings.
+/// Sends bare datagrams as fast as possible, without flow control. A blocking thread receives the answers to pings.
 /// </summary>
 internal sealed class RawSender : PingingEnd
 {
@@ -32,13 +32,13 @@ internal sealed class RawSender : PingingEnd
         var message = new byte[Options.Size];
 
         // Large messages are not copied.
-        var bytes = layout.PerDatagram > 0 ? new byte[layout.TrainLength] : message;
-        (var train, var sent) = (layout.TrainLength, 0L);
+        var bytes = layout.PerDatagram > 0 ? new byte[layout.BatchLength] : message;
+        (var batch, var sent) = (layout.BatchLength, 0L);
         for (var started = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(started) < time && !cancellationToken.IsCancellationRequested;)
         {
             sent += layout.PerDatagram > 0 ? layout.Fill(bytes, message) : 1;
-            for (var at = 0; at < bytes.Length; at += train)
-                _socket.Send(bytes.AsSpan(at, Math.Min(train, bytes.Length - at)));
+            for (var at = 0; at < bytes.Length; at += batch)
+                _socket.Send(bytes.AsSpan(at, Math.Min(batch, bytes.Length - at)));
         }
         return sent;
     });
@@ -52,20 +52,20 @@ internal sealed class RawSender : PingingEnd
     /// <summary>Sends datagrams from a new socket. Blocks until the kernel has accepted all.</summary>
     /// <param name="count">The minimum number of datagrams.</param>
     /// <param name="connected">Whether the socket is connected.</param>
-    /// <param name="trains">Whether a system call sends a train of datagrams.</param>
+    /// <param name="batches">Whether a system call sends a batch of datagrams.</param>
     /// <returns>Datagrams per second.</returns>
-    public double SendDatagrams(int count, bool connected, bool trains)
+    public double SendDatagrams(int count, bool connected, bool batches)
     {
         using var socket = RawLayout.NewSocket();
         var to = _peer.Serialize();
         if (connected)
             socket.Connect(_peer);
-        if (trains)
+        if (batches)
             RawLayout.Segment(socket, Options.Size);
-        var train = trains ? RawLayout.TrainDatagrams(Options.Size) : 1;
-        ReadOnlySpan<byte> bytes = new byte[Options.Size * train];
+        var batch = batches ? RawLayout.BatchDatagrams(Options.Size) : 1;
+        ReadOnlySpan<byte> bytes = new byte[Options.Size * batch];
         var started = Stopwatch.GetTimestamp();
-        for (var sent = 0; sent < count; sent += train)
+        for (var sent = 0; sent < count; sent += batch)
             _ = connected ? socket.Send(bytes) : socket.SendTo(bytes, SocketFlags.None, to);
         return count / Stopwatch.GetElapsedTime(started).TotalSeconds;
     }

@@ -10,7 +10,7 @@ namespace ActorUdp.Endpoints;
 /// </summary>
 /// <param name="socket">The socket for the peer.</param>
 /// <param name="maximumDatagram">The size of the largest datagram in bytes.</param>
-internal sealed class DatagramTrain(PeerSocket socket, int maximumDatagram)
+internal sealed class DatagramBatch(PeerSocket socket, int maximumDatagram)
 {
     private readonly DatagramParts _parts = new();
     private byte[]? _buffer;
@@ -19,7 +19,7 @@ internal sealed class DatagramTrain(PeerSocket socket, int maximumDatagram)
     private int _segment;
     private int _count;
 
-    // Length of a datagram that doesn't fit into this train. It is stored behind the train and starts the next one.
+    // Length of a datagram that doesn't fit into this batch. It is stored behind the batch and starts the next one.
     private int _nextLength;
 
     /// <summary>Whether datagrams wait because the socket's send buffer was full. They are sent before any others.</summary>
@@ -32,7 +32,7 @@ internal sealed class DatagramTrain(PeerSocket socket, int maximumDatagram)
     /// Buffer for the next datagram, valid until <see cref="Add"/>. Don't use it while <see cref="IsHeldBack"/> is true.
     /// </summary>
     public Span<byte> NextDatagram =>
-        (_buffer ??= ArrayPool<byte>.Shared.Rent(IDatagramSocket.MaximumTrain + maximumDatagram)).AsSpan(_used, maximumDatagram);
+        (_buffer ??= ArrayPool<byte>.Shared.Rent(IDatagramSocket.MaximumBatch + maximumDatagram)).AsSpan(_used, maximumDatagram);
 
     /// <summary>
     /// Channel data that the next datagram refers to instead of containing it. Valid as long as <see cref="NextDatagram"/>.
@@ -46,12 +46,12 @@ internal sealed class DatagramTrain(PeerSocket socket, int maximumDatagram)
         }
     }
 
-    /// <summary>Adds the datagram in <see cref="NextDatagram"/> and sends the train if it is full.</summary>
+    /// <summary>Adds the datagram in <see cref="NextDatagram"/> and sends the batch if it is full.</summary>
     /// <param name="length">Its length.</param>
     /// <param name="isSingle">Whether it must leave on its own.</param>
     public SendOutcome Add(int length, bool isSingle)
     {
-        var fits = length <= _segment && _used + length <= IDatagramSocket.MaximumTrain;
+        var fits = length <= _segment && _used + length <= IDatagramSocket.MaximumBatch;
         if (_count > 0 && (isSingle || !fits))
         {
             _nextLength = length;
@@ -61,13 +61,13 @@ internal sealed class DatagramTrain(PeerSocket socket, int maximumDatagram)
         _segment = _count == 0 ? length : _segment;
         _used += length;
         _count++;
-        var isFull = length < _segment || _count == IDatagramSocket.MaximumTrainSegments
-            || _used + _segment > IDatagramSocket.MaximumTrain;
+        var isFull = length < _segment || _count == IDatagramSocket.MaximumBatchSegments
+            || _used + _segment > IDatagramSocket.MaximumBatch;
         return isFull || isSingle ? Send(includesNext: true) : SendOutcome.Sent;
     }
 
     /// <summary>
-    /// Sends all datagrams. The train is empty afterwards unless the outcome is <see cref="SendOutcome.HeldBack"/>.
+    /// Sends all datagrams. The batch is empty afterwards unless the outcome is <see cref="SendOutcome.HeldBack"/>.
     /// </summary>
     public SendOutcome Send() => Send(includesNext: true);
 
@@ -91,7 +91,7 @@ internal sealed class DatagramTrain(PeerSocket socket, int maximumDatagram)
     {
         _nextLength = 0;
         IsHeldBack = false;
-        StartNextTrain();
+        StartNextBatch();
         _parts.Clear();
         EndTurn();
     }
@@ -117,7 +117,7 @@ internal sealed class DatagramTrain(PeerSocket socket, int maximumDatagram)
             else
             {
                 _parts.Clear();
-                StartNextTrain();
+                StartNextBatch();
             }
             if (!includesNext || outcome != SendOutcome.Sent)
                 break;
@@ -125,7 +125,7 @@ internal sealed class DatagramTrain(PeerSocket socket, int maximumDatagram)
         return outcome;
     }
 
-    private void StartNextTrain()
+    private void StartNextBatch()
     {
         _buffer.AsSpan(_used, _nextLength).CopyTo(_buffer);
         _sent = 0;

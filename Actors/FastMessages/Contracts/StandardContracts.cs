@@ -9,9 +9,9 @@ namespace ActorUdp.FastMessages.Contracts;
 
 /// <summary>
 /// The JSON contracts that Akka has without settings. They say which members a message has, in every format. A contract is
-/// <i>plain</i> if no code of the application takes part in its JSON, except constructors, getters and setters. Thread-safe.
+/// <i>standard</i> if no code of the application takes part in its JSON, except constructors, getters and setters. Thread-safe.
 /// </summary>
-internal static class PlainContracts
+internal static class StandardContracts
 {
     private const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
@@ -21,7 +21,7 @@ internal static class PlainContracts
 
     public static SameValues Values { get; } = new(_resolver, converts: _ => false);
 
-    /// <exception cref="UnfitTypeException">The contract isn't plain.</exception>
+    /// <exception cref="UnfitTypeException">The contract isn't standard.</exception>
     public static JsonContract Of(Type type)
     {
         var contract = _resolver.ResolveContract(type);
@@ -29,7 +29,7 @@ internal static class PlainContracts
     }
 
     /// <summary>The members that JSON has for a class or struct of the application.</summary>
-    /// <exception cref="UnfitTypeException">The contract isn't plain, or JSON has something else than members.</exception>
+    /// <exception cref="UnfitTypeException">The contract isn't standard, or JSON has something else than members.</exception>
     public static JsonProperty[] MembersOf(Type type)
     {
         if (_unions.CanConvert(type))
@@ -52,7 +52,7 @@ internal static class PlainContracts
     public static MemberInfo MemberOf(JsonProperty property) =>
         property.DeclaringType!.GetMember(property.UnderlyingName!, MemberTypes.Property | MemberTypes.Field, Instance)[0];
 
-    /// <summary>Compares the contract that a node really uses with the plain one.</summary>
+    /// <summary>Compares the contract that a node really uses with the standard one.</summary>
     /// <returns>Why they may give other values; null if they don't.</returns>
     public static string? FindDifference(JsonContract plain, JsonContract used)
     {
@@ -113,13 +113,13 @@ internal static class PlainContracts
     {
         for (var i = 0; i < properties.Count; i++)
         {
-            if (!properties[i].Ignored && !IsPlain(properties[i]))
+            if (!properties[i].Ignored && !IsStandard(properties[i]))
                 return properties[i];
         }
         return null;
     }
 
-    private static bool IsPlain(JsonProperty property)
+    private static bool IsStandard(JsonProperty property)
     {
         var hasOwnAccess = property.ValueProvider is { } access && access.GetType().Assembly != _newtonsoft;
         return !hasOwnAccess && property is

@@ -6,7 +6,7 @@ namespace ActorUdp.Protocol;
 /// </summary>
 /// <param name="closedAt">When the requests ended.</param>
 /// <param name="limit">How long requests may take from then on.</param>
-internal sealed class FamilyDrain(long closedAt, long limit = HandOffLimits.Close)
+internal sealed class ActorTreeDrain(long closedAt, long limit = HandOffLimits.Close)
 {
     // For timers and loops, from the end of the last request.
     private const long ShortTime = MonotonicNanos.PerSecond / 2;
@@ -17,7 +17,7 @@ internal sealed class FamilyDrain(long closedAt, long limit = HandOffLimits.Clos
     /// <summary>Whether the backlog is too long to end now. Then only requests that the stop message would overtake count.</summary>
     public bool IsEndless { get; init; }
 
-    public bool IsOver(in FamilyWork work, long now)
+    public bool IsOver(in TreeWork work, long now)
     {
         if (work.HasRequests)
             _requestedAt = now;

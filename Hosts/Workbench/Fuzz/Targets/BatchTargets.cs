@@ -13,39 +13,39 @@ using static ActorUdp.Workbench.Fuzz.Engine.FuzzTrail;
 
 namespace ActorUdp.Workbench.Fuzz.Targets;
 
-/// <summary>The trains of datagrams in a connection of Akka's remoting, and the first frame, which offers them.</summary>
-internal static class TrainTargets
+/// <summary>The batches of datagrams in a connection of Akka's remoting, and the first frame, which offers them.</summary>
+internal static class BatchTargets
 {
     private const int OwnLimit = 128_000;
 
     private static readonly Address _own = new("tcp", "shop", "own", 1);
     private static readonly ByteString _ownFirst = ByteString.CopyFrom(PduInternals.Associate(_own));
     private static readonly SocketAddress _source = new(AddressFamily.InterNetwork);
-    private static readonly byte[] _longestTrain = new Random(1).Bytes(IDatagramSocket.MaximumTrain);
+    private static readonly byte[] _longestBatch = new Random(1).Bytes(IDatagramSocket.MaximumBatch);
 
-    public static FuzzTarget Train { get; } = new("train", NewTrain, ReadTrain, AllocationBound: 256) { MaximumLength = 20_000 };
+    public static FuzzTarget Batch { get; } = new("train", NewBatch, ReadBatch, AllocationBound: 256) { MaximumLength = 20_000 };
 
-    // The memory is for the answer, which has the longest train.
+    // The memory is for the answer, which has the longest batch.
     public static FuzzTarget Offer { get; } = new("train-offer", FirstFrameForge.Next, ReadOffer, AllocationBound: 256 << 10);
 
-    // The receiver keeps a long train instead of copying it.
-    private static byte[] NewTrain(Random random)
+    // The receiver keeps a long batch instead of copying it.
+    private static byte[] NewBatch(Random random)
     {
         var length = random.Next(random.OneIn(20) ? 19_000 : 300);
         var segment = random.OneIn(4) ? (ushort)random.Edge() : 1 + (length / random.Between(1, 70));
-        return TrainFrames.Of(random.Bytes(length), segment).ToByteArray();
+        return BatchFrames.Of(random.Bytes(length), segment).ToByteArray();
     }
 
-    private static void ReadTrain(byte[] input, FuzzTrail trail)
+    private static void ReadBatch(byte[] input, FuzzTrail trail)
     {
         var datagrams = new Comparison(input.AsMemory(Math.Min(3, input.Length)));
 
-        TrainFrames.Read(input, datagrams, _source);
+        BatchFrames.Read(input, datagrams, _source);
 
         trail.Count(datagrams.Count > 0 ? "Read" : "Refused");
         trail.See(1, Magnitude(datagrams.Count), Magnitude(input.Length));
-        Must.BeAtMost(datagrams.Count, IDatagramSocket.MaximumTrainSegments, "a train has a limited number of datagrams");
-        Must.Hold(datagrams.Count == 0 || datagrams.IsComplete, "a train arrives whole, or not at all");
+        Must.BeAtMost(datagrams.Count, IDatagramSocket.MaximumBatchSegments, "a batch has a limited number of datagrams");
+        Must.Hold(datagrams.Count == 0 || datagrams.IsComplete, "a batch arrives whole, or not at all");
     }
 
     private static void ReadOffer(byte[] input, FuzzTrail trail)
@@ -54,39 +54,39 @@ internal static class TrainTargets
         var network = new Network();
         var akka = new Listener();
         var node = new Node();
-        var connection = new TrainConnection(network, node, OwnLimit, dialed: null);
+        var connection = new BatchConnection(network, node, OwnLimit, dialed: null);
         connection.ReadHandlerSource.SetResult(akka);
         connection.Notify(new InboundPayload(first));
         Must.Hold(first.Equals(akka.Payload), "Akka gets the first frame unchanged");
         connection.Write(_ownFirst);
-        connection.Notify(new InboundPayload(TrainFrames.Of([1], segment: 1)));
+        connection.Notify(new InboundPayload(BatchFrames.Of([1], segment: 1)));
 
         var claimed = PduInternals.NodeIn(first);
-        var isAccepted = TrainFrames.OfferIn(network.Frames[0]) is not null;
+        var isAccepted = BatchFrames.OfferIn(network.Frames[0]) is not null;
         trail.Count(isAccepted ? "Accepted" : claimed is not null ? "NoOffer" : "NoNode");
         Must.Hold(claimed?.Address.Host.Any(char.IsControl) != true, "a claimed host is one line");
-        Must.Equal(isAccepted, node.Routed is not null, "trains are only read after an accepted offer");
-        Must.Hold(node.Routed is null || AkkaAddresses.TryToPeer(node.Routed, out _), "trains have a source with host and port");
+        Must.Equal(isAccepted, node.Routed is not null, "batches are only read after an accepted offer");
+        Must.Hold(node.Routed is null || AkkaAddresses.TryToPeer(node.Routed, out _), "batches have a source with host and port");
         if (isAccepted)
-            CheckTrains(connection, network, TrainFrames.OfferIn(first), trail);
+            CheckBatches(connection, network, BatchFrames.OfferIn(first), trail);
     }
 
-    private static void CheckTrains(TrainConnection connection, Network network, ulong? offered, FuzzTrail trail)
+    private static void CheckBatches(BatchConnection connection, Network network, ulong? offered, FuzzTrail trail)
     {
         Must.Hold(offered is not null, "a listener only answers an offer");
         network.Frames.Clear();
-        connection.TryWrite(_longestTrain, segment: 1_400);
+        connection.TryWrite(_longestBatch, segment: 1_400);
 
         // Akka allows no smaller limit.
         var limit = (long)Math.Clamp(offered.Value, TcpSettings.SmallestFrameLimit, int.MaxValue);
-        var datagrams = new Comparison(_longestTrain);
+        var datagrams = new Comparison(_longestBatch);
         trail.See(1, network.Frames.Count, Magnitude(limit));
         foreach (var frame in network.Frames)
         {
             Must.BeAtMost(ClassicFrames.HeadSize + frame.Length, limit, "no frame exceeds the limit that the peer has offered");
-            TrainFrames.Read(frame.Memory, datagrams, _source);
+            BatchFrames.Read(frame.Memory, datagrams, _source);
         }
-        Must.Hold(datagrams.IsComplete, "a train arrives whole, whatever the peer has offered");
+        Must.Hold(datagrams.IsComplete, "a batch arrives whole, whatever the peer has offered");
     }
 
     /// <summary>Compares the datagrams with the bytes that they must have together.</summary>
@@ -109,9 +109,9 @@ internal static class TrainTargets
 
         public void OnBatchEnd() => IsComplete = _length == expected.Length;
 
-        public void OnNetworkError(SocketError error) => Must.Hold(false, "a train causes no error of the network");
+        public void OnNetworkError(SocketError error) => Must.Hold(false, "a batch causes no error of the network");
 
-        public void OnStopped(Exception cause) => Must.Hold(false, "a train doesn't stop the socket");
+        public void OnStopped(Exception cause) => Must.Hold(false, "a batch doesn't stop the socket");
     }
 
     private sealed class Network() : AssociationHandle(_own, _own)
@@ -128,14 +128,14 @@ internal static class TrainTargets
         public override void Disassociate() => Must.Hold(false, "only Akka ends a connection");
     }
 
-    private sealed class Node : ITrainSocket
+    private sealed class Node : IBatchSocket
     {
-        public TrainCarriers Carriers { get; } = new() { AreOffered = true };
+        public BatchConnections Connections { get; } = new() { AreOffered = true };
 
-        /// <summary>Whose train has arrived.</summary>
+        /// <summary>Whose batch has arrived.</summary>
         public Address? Routed { get; private set; }
 
-        public (IDatagramHandler Router, ActorAddress Source)? TryRoute(Address node, ITrainCarrier carrier)
+        public (IDatagramHandler Router, ActorAddress Source)? TryRoute(Address node, IBatchConnection connection)
         {
             Routed = node;
             return null;

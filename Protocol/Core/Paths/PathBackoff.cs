@@ -2,9 +2,9 @@ namespace ActorUdp.Protocol;
 
 /// <summary>
 /// Says when a way of sending that has failed is tried again. Each try may delay messages, so the wait doubles after a
-/// <i>relapse</i>: a failure soon after a return. Pure. Nanoseconds.
+/// repeated failure, which is one soon after a return. Pure. Nanoseconds.
 /// </summary>
-internal sealed class RelapseWait
+internal sealed class PathBackoff
 {
     /// <summary>A path that has healed must be in use within five minutes.</summary>
     public const long Longest = 240 * MonotonicNanos.PerSecond;
@@ -21,8 +21,8 @@ internal sealed class RelapseWait
     /// <summary>When the next try may begin.</summary>
     public long Until { get; private set; } = long.MinValue;
 
-    /// <summary>Whether the last failure was a relapse.</summary>
-    public bool IsRelapse => _wait > First;
+    /// <summary>Whether the last failure came soon after a return.</summary>
+    public bool HasFailedAgain => _wait > First;
 
     /// <summary>The way is left. Further failures only count after a return.</summary>
     public void OnFailed(long now)

@@ -5,13 +5,13 @@ using Google.Protobuf;
 namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
-/// A TCP connection of Akka's remoting that also carries <see cref="TrainFrames"/>, if the first frames of both ends offer that. Akka
+/// A TCP connection of Akka's remoting that also carries <see cref="BatchFrames"/>, if the first frames of both ends offer that. Akka
 /// doesn't see those, which saves most copies of each byte. It still opens, uses and ends the connection. Thread-safe.
 /// </summary>
-internal sealed class TrainConnection : AssociationHandle, IHandleEventListener, ITrainCarrier
+internal sealed class BatchConnection : AssociationHandle, IHandleEventListener, IBatchConnection
 {
     private readonly AssociationHandle _inner;
-    private readonly ITrainSocket _socket;
+    private readonly IBatchSocket _socket;
     private readonly long _maximumFrame;
     private readonly Address? _dialed;
     private readonly Lock _ending = new();
@@ -19,7 +19,7 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
     private bool _hasOffered;
     private volatile bool _hasEnded;
 
-    // The node at the other end, if it has offered trains.
+    // The node at the other end, if it has offered batches.
     private volatile Address? _peer;
     private volatile int _frameLimit;
 
@@ -31,7 +31,7 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
     /// <param name="socket">Sends and gets the datagrams.</param>
     /// <param name="maximumFrame">The largest frame that this node reads.</param>
     /// <param name="dialed">The address that this node has dialed. Null: it has accepted the connection.</param>
-    public TrainConnection(AssociationHandle inner, ITrainSocket socket, long maximumFrame, Address? dialed)
+    public BatchConnection(AssociationHandle inner, IBatchSocket socket, long maximumFrame, Address? dialed)
         : base(inner.LocalAddress, inner.RemoteAddress)
     {
         _inner = inner;
@@ -51,9 +51,9 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
     {
         // A listener only answers the dialer's offer.
         var mayOffer = IsDialed || _peer is not null;
-        var isOfferDue = mayOffer && !_hasOffered && _socket.Carriers.AreOffered;
+        var isOfferDue = mayOffer && !_hasOffered && _socket.Connections.AreOffered;
         var offers = isOfferDue && PduInternals.OriginIn(payload) is not null;
-        if (!_inner.Write(offers ? TrainFrames.AddOffer(payload, _maximumFrame) : payload))
+        if (!_inner.Write(offers ? BatchFrames.AddOffer(payload, _maximumFrame) : payload))
             return false;
         _hasOffered |= offers;
         if (PduInternals.IsMessage(payload.Span))
@@ -61,7 +61,7 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
         return true;
     }
 
-    public bool TryWrite(ReadOnlySpan<byte> train, int segment) => TrainFrames.TryWrite(_inner, train, segment, _frameLimit);
+    public bool TryWrite(ReadOnlySpan<byte> batch, int segment) => BatchFrames.TryWrite(_inner, batch, segment, _frameLimit);
 
     public void Notify(IHandleEvent ev)
     {
@@ -91,20 +91,20 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
             ReadOffer(payload);
             return false;
         }
-        if (_peer is not { } peer || !TrainFrames.IsTrain(payload.Span))
+        if (_peer is not { } peer || !BatchFrames.IsBatch(payload.Span))
             return false;
         _route ??= _socket.TryRoute(peer, this);
         if (_route is var (router, source))
-            TrainFrames.Read(payload.Memory, router, source);
+            BatchFrames.Read(payload.Memory, router, source);
         return true;
     }
 
     private void ReadOffer(ByteString first)
     {
         _hasRead = true;
-        if (TrainFrames.OfferIn(first) is not { } maximumFrame)
+        if (BatchFrames.OfferIn(first) is not { } maximumFrame)
             return;
-        _frameLimit = TrainFrames.LimitFor(maximumFrame);
+        _frameLimit = BatchFrames.LimitFor(maximumFrame);
         _peer = PeerIn(first);
     }
 
@@ -124,7 +124,7 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
         lock (_ending)
         {
             if (!_hasEnded)
-                _socket.Carriers.OnUsed(peer, this);
+                _socket.Connections.OnUsed(peer, this);
         }
     }
 
@@ -134,7 +134,7 @@ internal sealed class TrainConnection : AssociationHandle, IHandleEventListener,
         {
             _hasEnded = true;
             if (_peer is { } peer)
-                _socket.Carriers.OnEnded(peer, this);
+                _socket.Connections.OnEnded(peer, this);
         }
     }
 }

@@ -7,8 +7,8 @@ using Google.Protobuf;
 
 namespace ActorUdp.Remote.Tcp;
 
-/// <summary>The payloads of Akka's TCP frames that contain a train of datagrams (docs/internals/wire.md). The format is frozen.</summary>
-internal static class TrainFrames
+/// <summary>The payloads of Akka's TCP frames that contain a batch of datagrams (docs/internals/wire.md). The format is frozen.</summary>
+internal static class BatchFrames
 {
     // No message of Protocol Buffers begins with it.
     private const byte Mark = 0;
@@ -37,47 +37,47 @@ internal static class TrainFrames
     public static int LimitFor(ulong maximumFrame)
     {
         const int Heads = ClassicFrames.HeadSize + HeadSize;
-        return (int)Math.Clamp(maximumFrame, AkkaSocket.MaximumDatagram + Heads, IDatagramSocket.MaximumTrain + Heads) - Heads;
+        return (int)Math.Clamp(maximumFrame, AkkaSocket.MaximumDatagram + Heads, IDatagramSocket.MaximumBatch + Heads) - Heads;
     }
 
-    public static bool IsTrain(ReadOnlySpan<byte> payload) => payload is [Mark, ..];
+    public static bool IsBatch(ReadOnlySpan<byte> payload) => payload is [Mark, ..];
 
-    /// <summary>Writes a train in as few frames as the limit allows. Returns false if the connection has ended, or is full.</summary>
-    public static bool TryWrite(AssociationHandle connection, ReadOnlySpan<byte> train, int segment, int limit)
+    /// <summary>Writes a batch in as few frames as the limit allows. Returns false if the connection has ended, or is full.</summary>
+    public static bool TryWrite(AssociationHandle connection, ReadOnlySpan<byte> batch, int segment, int limit)
     {
-        while (train.Length > limit)
+        while (batch.Length > limit)
         {
             var length = Math.Max(1, limit / segment) * segment;
-            if (!connection.Write(Of(train[..length], segment)))
+            if (!connection.Write(Of(batch[..length], segment)))
                 return false;
-            train = train[length..];
+            batch = batch[length..];
         }
-        return connection.Write(Of(train, segment));
+        return connection.Write(Of(batch, segment));
     }
 
-    public static ByteString Of(ReadOnlySpan<byte> train, int segment)
+    public static ByteString Of(ReadOnlySpan<byte> batch, int segment)
     {
-        var payload = GC.AllocateUninitializedArray<byte>(HeadSize + train.Length);
+        var payload = GC.AllocateUninitializedArray<byte>(HeadSize + batch.Length);
         payload[0] = Mark;
         BinaryPrimitives.WriteUInt16LittleEndian(payload.AsSpan(1), checked((ushort)segment));
-        train.CopyTo(payload.AsSpan(HeadSize));
+        batch.CopyTo(payload.AsSpan(HeadSize));
         return UnsafeByteOperations.UnsafeWrap(payload);
     }
 
-    /// <summary>Passes the datagrams on. Any bytes are allowed; a frame that isn't a train has none.</summary>
+    /// <summary>Passes the datagrams on. Any bytes are allowed; a frame that isn't a batch has none.</summary>
     public static void Read(ReadOnlyMemory<byte> payload, IDatagramHandler handler, SocketAddress source)
     {
         if (payload.Length <= HeadSize)
             return;
         var segment = BinaryPrimitives.ReadUInt16LittleEndian(payload.Span[1..]);
-        var train = payload.Span[HeadSize..];
-        if (train.Length > segment * IDatagramSocket.MaximumTrainSegments)
+        var batch = payload.Span[HeadSize..];
+        if (batch.Length > segment * IDatagramSocket.MaximumBatchSegments)
             return;
-        var memory = ReceiveBuffer.IsLong(train.Length) && MemoryMarshal.TryGetArray(payload, out var bytes)
+        var memory = ReceiveBuffer.IsLong(batch.Length) && MemoryMarshal.TryGetArray(payload, out var bytes)
             ? new ReceiveBuffer(bytes.Array!)
             : null;
-        for (var start = 0; start < train.Length; start += segment)
-            handler.OnDatagram(train.Slice(start, Math.Min(segment, train.Length - start)), source, memory);
+        for (var start = 0; start < batch.Length; start += segment)
+            handler.OnDatagram(batch.Slice(start, Math.Min(segment, batch.Length - start)), source, memory);
         handler.OnBatchEnd();
     }
 }

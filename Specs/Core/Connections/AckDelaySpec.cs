@@ -4,7 +4,7 @@ using ActorUdp.Specs.Core.Support;
 namespace ActorUdp.Specs.Core.Connections;
 
 /// <summary>Small datagrams on a local network share their acknowledgements, unless something needs one soon.</summary>
-public class PatienceSpec
+public class AckDelaySpec
 {
     private static readonly TimeSpan _step = TimeSpan.FromMicroseconds(250);
 
@@ -55,18 +55,18 @@ public class PatienceSpec
         SendSeries();
         Assert.False(_wired.Outbound.IsDrained);
 
-        _wired.Outbound.Hurry();
+        _wired.Outbound.RequestImmediateAck();
         Pass(_step);
 
         Assert.True(_wired.Outbound.IsDrained);
     }
 
     [Fact]
-    public void A_datagram_that_somebody_waits_for_has_no_patience()
+    public void A_datagram_that_somebody_waits_for_requests_no_delay()
     {
         SendSeries();
 
-        _wired.Outbound.Hurry();
+        _wired.Outbound.RequestImmediateAck();
         SendAndPass(_step);
 
         Assert.True(_wired.Outbound.IsDrained);

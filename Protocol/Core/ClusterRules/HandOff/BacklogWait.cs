@@ -1,7 +1,7 @@
 namespace ActorUdp.Protocol;
 
-/// <summary>One long wait of a <see cref="Leave{TActor}"/>: the node serves on while actors work off their backlogs. Pure. Nanoseconds.</summary>
-internal sealed class WorkOff<TActor>(Backlogs<TActor> backlogs, LeaveBudget budget)
+/// <summary>One long wait of a <see cref="Leave{TActor}"/>: the node serves on while actors process their backlogs. Pure. Nanoseconds.</summary>
+internal sealed class BacklogWait<TActor>(Backlogs<TActor> backlogs, LeaveBudget budget)
     where TActor : notnull
 {
     // Null while backlogs get time.

@@ -6,7 +6,7 @@ namespace ActorUdp.Specs.Core.HandOff;
 /// How long a node waits for an entity and its child: first while it still serves, then after the shard has closed. Times are
 /// milliseconds.
 /// </summary>
-public sealed class FamilyDrainSpec
+public sealed class ActorTreeDrainSpec
 {
     private const int Endless = 100_000;
 
@@ -27,8 +27,8 @@ public sealed class FamilyDrainSpec
     }
 
     [Fact]
-    public void A_stop_message_waits_behind_the_work_of_a_plain_entity() =>
-        Assert.Equal(500, Drain(at => new(at / 100, IsRunning: true, Queued: 50, IsPlain: true)));
+    public void A_stop_message_waits_behind_the_work_of_an_ordinary_entity() =>
+        Assert.Equal(500, Drain(at => new(at / 100, IsRunning: true, Queued: 50, StopsInOrder: true)));
 
     [Fact]
     public void A_loop_is_not_awaited() => Assert.Equal((0, 500), Leave(at => new(at / 100, IsRunning: true, IsOwn: true)));
@@ -41,7 +41,7 @@ public sealed class FamilyDrainSpec
     public void Callers_do_not_wait_for_a_long_poll_of_a_leaving_node() => Assert.Equal((3_000, 0), Leave(_ => default, _ => new(0, true)));
 
     [Fact]
-    public void The_stream_of_an_entity_does_not_hide_the_long_poll_of_its_child()
+    public void Steady_traffic_of_an_entity_does_not_hide_the_long_poll_of_its_child()
     {
         var served = Leave(at => new(at / 100, IsRunning: true, Queued: at % 300 < 100 ? 0 : 1), LongPoll).Served;
 
@@ -64,7 +64,7 @@ public sealed class FamilyDrainSpec
     [Theory]
     [InlineData(100, 5_000)]
     [InlineData(1_000, 50_000)]
-    public void A_backlog_is_worked_off_before_the_shard_closes(int each, int served)
+    public void A_backlog_is_processed_before_the_shard_closes(int each, int served)
     {
         Assert.Equal((served, 0), Leave(Backlog));
         Assert.Equal((served, 0), Leave(_ => default, Backlog));
@@ -87,7 +87,7 @@ public sealed class FamilyDrainSpec
 
     [Fact]
     [Trait("Category", "Slow")]
-    public void A_steady_stream_that_fits_into_the_drain_is_no_backlog_whatever_its_pace_and_wherever_it_waits()
+    public void Steady_traffic_that_fits_into_the_drain_is_no_backlog_whatever_its_pace_and_wherever_it_waits()
     {
         var random = new Random((int)SpecSeed.Value);
         for (var draw = 0; draw < 300; draw++)
@@ -118,7 +118,7 @@ public sealed class FamilyDrainSpec
     }
 
     [Fact]
-    public void Replies_do_not_make_a_slow_stash_look_like_a_stream()
+    public void Replies_do_not_make_a_slow_stash_look_like_steady_traffic()
     {
         var requests = Requests(3);
 
@@ -138,11 +138,11 @@ public sealed class FamilyDrainSpec
         Assert.Equal((10_000, 0), Leave(at => new(at / 100, Kept: Math.Clamp(100 - (at / 100), 0, 60))));
 
     [Fact]
-    public void Short_backlogs_of_changing_families_do_not_cause_rounds_for_ever()
+    public void Short_backlogs_of_changing_actor_trees_do_not_cause_rounds_for_ever()
     {
         var at = 0;
-        var families = new Families<int>(_ => [], family => new(at / 700, IsRunning: true, Queued: at / 700 % 2 == family ? 1 : 0));
-        var backlogs = new Backlogs<int>(families, () => [0, 1]);
+        var trees = new ActorTrees<int>(_ => [], tree => new(at / 700, IsRunning: true, Queued: at / 700 % 2 == tree ? 1 : 0));
+        var backlogs = new Backlogs<int>(trees, () => [0, 1]);
 
         while (at < Endless && !backlogs.AreWorkedOff(at * MonotonicNanos.PerMillisecond))
             at += 10;
@@ -167,7 +167,7 @@ public sealed class FamilyDrainSpec
     [Fact]
     public void Work_that_the_drain_would_not_await_is_no_standstill()
     {
-        Assert.Equal(0, Standstill(_ => new(0, IsRunning: true, IsPlain: true)));
+        Assert.Equal(0, Standstill(_ => new(0, IsRunning: true, StopsInOrder: true)));
         Assert.Equal(0, Standstill(_ => new(0, IsRunning: true, IsOwn: true)));
     }
 
@@ -197,8 +197,8 @@ public sealed class FamilyDrainSpec
     private static int Standstill(params Func<int, ActorLoad>[] entities)
     {
         var at = 0;
-        var families = new Families<int>(_ => [], entity => entities[entity](at));
-        var backlogs = new Backlogs<int>(families, () => Enumerable.Range(0, entities.Length));
+        var trees = new ActorTrees<int>(_ => [], entity => entities[entity](at));
+        var backlogs = new Backlogs<int>(trees, () => Enumerable.Range(0, entities.Length));
         while (at < Endless && !backlogs.AreWorkedOff(Now()) && backlogs.AwaitsOnlyStuckActors(Now()))
             at += 10;
         return at;
@@ -217,15 +217,15 @@ public sealed class FamilyDrainSpec
     private static (int Served, int Closed) Wait(Func<int, ActorLoad> entity, Func<int, ActorLoad>? child, bool serves)
     {
         var at = 0;
-        var families = new Families<bool>(isChild => isChild || child is null ? [] : [true], isChild => (isChild ? child! : entity)(at));
-        var backlogs = new Backlogs<bool>(families, () => [false]);
+        var trees = new ActorTrees<bool>(isChild => isChild || child is null ? [] : [true], isChild => (isChild ? child! : entity)(at));
+        var backlogs = new Backlogs<bool>(trees, () => [false]);
 
         // The last round only confirms that nothing is left.
         while (serves && at < Endless && !backlogs.AreWorkedOff(Now()) && !backlogs.AreWorkedOff(Now()))
             at += 10;
         var served = at;
-        var drain = new FamilyDrain(Now());
-        while (!drain.IsOver(families.Look([false], Now()), Now()))
+        var drain = new ActorTreeDrain(Now());
+        while (!drain.IsOver(trees.Look([false], Now()), Now()))
             at += 10;
         return (served, at - served);
 

@@ -4,13 +4,13 @@ namespace ActorUdp.Remote.Failover;
 
 /// <summary>The shard regions and singleton managers that run on this node. Owned by <see cref="FastFailover"/>.</summary>
 /// <param name="margin">The cluster's <c>down-removal-margin</c>.</param>
-internal sealed class LocalHosts(TimeSpan margin)
+internal sealed class LocalHomes(TimeSpan margin)
 {
     // Four retries, because a region warns from the fifth on.
     private const long FirstDelay = 50 * MonotonicNanos.PerMillisecond;
     private const long LastDelay = 8 * FirstDelay;
 
-    private readonly Dictionary<IActorRef, Props> _hosts = [];
+    private readonly Dictionary<IActorRef, Props> _homes = [];
     private long _retryAt;
     private long _delay;
 
@@ -21,22 +21,22 @@ internal sealed class LocalHosts(TimeSpan margin)
     public long Margin { get; private set; } = MonotonicNanos.ToNanos(margin);
 
     /// <summary>Whether no shard and no singleton exists here. An actor only ends after its children.</summary>
-    public bool IsEmpty => _hosts.Count == 0;
+    public bool IsEmpty => _homes.Count == 0;
 
     /// <summary>Whether <see cref="OnTick"/> has work soon.</summary>
     public bool IsRetrying => _delay is > 0 and <= LastDelay;
 
     /// <summary>The paths of those that use a lease.</summary>
     public IEnumerable<string> WithLease =>
-        _hosts.Where(host => FailoverInternals.UsesLease(host.Value)).Select(host => host.Key.Path.ToStringWithoutAddress());
+        _homes.Where(home => FailoverInternals.UsesLease(home.Value)).Select(home => home.Key.Path.ToStringWithoutAddress());
 
-    public void Add(IActorRef host, Props props)
+    public void Add(IActorRef home, Props props)
     {
-        _hosts[host] = props;
+        _homes[home] = props;
         Margin = Math.Max(Margin, MonotonicNanos.ToNanos(FailoverInternals.MarginOf(props)));
     }
 
-    public void Remove(IActorRef host) => _hosts.Remove(host);
+    public void Remove(IActorRef home) => _homes.Remove(home);
 
     /// <summary>
     /// Makes the regions repeat their questions a few times. A coordinator ignores questions while it starts or moves the shards
@@ -50,7 +50,7 @@ internal sealed class LocalHosts(TimeSpan margin)
             return;
         _delay *= 2;
         _retryAt = now.Value + _delay;
-        foreach (var (region, _) in _hosts.Where(host => FailoverInternals.IsRegion(host.Value)))
+        foreach (var (region, _) in _homes.Where(home => FailoverInternals.IsRegion(home.Value)))
             region.Tell(FailoverInternals.Retry(), ActorRefs.NoSender);
     }
 }

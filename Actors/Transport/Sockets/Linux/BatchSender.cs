@@ -14,7 +14,7 @@ namespace ActorUdp.Sockets.Linux;
 /// </summary>
 /// <param name="calls">The system calls.</param>
 /// <param name="socket">The socket.</param>
-internal sealed unsafe class TrainSender(SystemCalls calls, SafeHandle socket)
+internal sealed unsafe class BatchSender(SystemCalls calls, SafeHandle socket)
 {
     // Whether the system refuses sendmmsg.
     private bool _isRefused;
@@ -32,32 +32,32 @@ internal sealed unsafe class TrainSender(SystemCalls calls, SafeHandle socket)
     }
 
     /// <summary>
-    /// Sends a train that the kernel or the device segments (UDP_SEGMENT). Either everything is sent, or nothing.
+    /// Sends a batch that the kernel or the device segments (UDP_SEGMENT). Either everything is sent, or nothing.
     /// </summary>
-    public int SendSegmented(ReadOnlySpan<byte> train, int segment, SocketAddress? to)
+    public int SendSegmented(ReadOnlySpan<byte> batch, int segment, SocketAddress? to)
     {
-        fixed (byte* bytes = train)
+        fixed (byte* bytes = batch)
         {
-            var vector = new IoVector { Base = bytes, Length = (nuint)train.Length };
+            var vector = new IoVector { Base = bytes, Length = (nuint)batch.Length };
             return Send(&vector, 1, to, segment);
         }
     }
 
     /// <summary>
-    /// Sends a train, or one datagram, with parts that are stored elsewhere. Either everything is sent, or nothing.
+    /// Sends a batch, or one datagram, with parts that are stored elsewhere. Either everything is sent, or nothing.
     /// </summary>
-    /// <param name="train">The datagrams, with gaps for the parts.</param>
+    /// <param name="batch">The datagrams, with gaps for the parts.</param>
     /// <param name="parts">The parts.</param>
     /// <param name="segment">The size of each datagram except the last.</param>
     /// <param name="to">The destination, or null for connected sockets.</param>
-    public int SendGathered(ReadOnlySpan<byte> train, DatagramParts parts, int segment, SocketAddress? to)
+    public int SendGathered(ReadOnlySpan<byte> batch, DatagramParts parts, int segment, SocketAddress? to)
     {
         var vectors = stackalloc IoVector[(2 * DatagramParts.Maximum) + 1];
         Pins pins = default;
         var pinned = 0;
         try
         {
-            fixed (byte* bytes = train)
+            fixed (byte* bytes = batch)
             {
                 var count = 0;
                 var at = 0;
@@ -69,8 +69,8 @@ internal sealed unsafe class TrainSender(SystemCalls calls, SafeHandle socket)
                     vectors[count++] = new IoVector { Base = (byte*)pins[pinned].Pointer, Length = (nuint)part.Length };
                     at = parts.OffsetOf(pinned) + part.Length;
                 }
-                vectors[count++] = new IoVector { Base = bytes + at, Length = (nuint)(train.Length - at) };
-                return Send(vectors, count, to, train.Length > segment ? segment : null);
+                vectors[count++] = new IoVector { Base = bytes + at, Length = (nuint)(batch.Length - at) };
+                return Send(vectors, count, to, batch.Length > segment ? segment : null);
             }
         }
         finally
@@ -80,14 +80,14 @@ internal sealed unsafe class TrainSender(SystemCalls calls, SafeHandle socket)
         }
     }
 
-    /// <summary>Sends the datagrams of a train separately, with as few calls as possible (sendmmsg).</summary>
-    /// <param name="train">The datagrams.</param>
+    /// <summary>Sends the datagrams of a batch separately, with as few calls as possible (sendmmsg).</summary>
+    /// <param name="batch">The datagrams.</param>
     /// <param name="segment">The size of each datagram except the last.</param>
     /// <param name="to">The destination, or null for connected sockets.</param>
     /// <param name="sent">Bytes of the sent datagrams.</param>
-    public int SendSeparately(ReadOnlySpan<byte> train, int segment, SocketAddress? to, out int sent)
+    public int SendSeparately(ReadOnlySpan<byte> batch, int segment, SocketAddress? to, out int sent)
     {
-        var count = (train.Length + segment - 1) / segment;
+        var count = (batch.Length + segment - 1) / segment;
         var messages = stackalloc MultiMessageHeader[count];
         var vectors = stackalloc IoVector[count];
         var space = stackalloc byte[PacketInformation.Space];
@@ -95,11 +95,11 @@ internal sealed unsafe class TrainSender(SystemCalls calls, SafeHandle socket)
         PacketInformation.Write(ref control, to);
         var taken = 0;
         var error = 0;
-        fixed (byte* data = train, name = NameOf(to))
+        fixed (byte* data = batch, name = NameOf(to))
         {
             for (var i = 0; i < count; i++)
             {
-                vectors[i] = new IoVector { Base = data + (i * segment), Length = (nuint)Math.Min(segment, train.Length - (i * segment)) };
+                vectors[i] = new IoVector { Base = data + (i * segment), Length = (nuint)Math.Min(segment, batch.Length - (i * segment)) };
                 messages[i] = default;
                 messages[i].Header.Name = name;
                 messages[i].Header.NameLength = (uint)(to?.Size ?? 0);
@@ -120,7 +120,7 @@ internal sealed unsafe class TrainSender(SystemCalls calls, SafeHandle socket)
                 taken += Math.Max(result, 0);
             }
         }
-        sent = Math.Min(train.Length, taken * segment);
+        sent = Math.Min(batch.Length, taken * segment);
         return error;
     }
 

@@ -12,11 +12,11 @@ namespace ActorUdp.Protocol;
 /// <param name="IsOwn">Whether it has sent its latest message to itself.</param>
 /// <param name="IsWrapper">Whether it only passes messages on, so that its children count as entities.</param>
 /// <param name="IsRecovering">Whether it reads its journal. That has a timeout of its own.</param>
-/// <param name="IsPlain">Whether it is neither persistent nor a parent, so that a stop message waits behind its work.</param>
+/// <param name="StopsInOrder">Whether it is neither persistent nor a parent, so that a stop message waits behind its work.</param>
 /// <param name="MayBeTimer">Whether it has timers, and its latest message had no sender, like theirs.</param>
 internal readonly record struct ActorLoad(
     int Turns, bool IsRunning = false, int Queued = 0, int Kept = 0, bool HasOwnWork = false, bool IsOwn = false,
-    bool IsWrapper = false, bool IsRecovering = false, bool IsPlain = false, bool MayBeTimer = false)
+    bool IsWrapper = false, bool IsRecovering = false, bool StopsInOrder = false, bool MayBeTimer = false)
 {
     /// <summary>The oldest message in its stash; null if that is empty.</summary>
     public StashedMessage? FirstStashed { get; init; }
@@ -50,7 +50,7 @@ internal readonly record struct StashedMessage(object? Message, object? Sender)
 /// <param name="HandlerSince">When the oldest running handler of a request was first seen; null: none runs.</param>
 /// <param name="RequestsSince">Since when an actor has been at a request that a stop message would overtake; the earliest.</param>
 /// <param name="IsBusy">Whether there is any work, also that of timers and loops.</param>
-internal readonly record struct FamilyWork(int Backlog, long? HandlerSince, long? RequestsSince, bool IsBusy)
+internal readonly record struct TreeWork(int Backlog, long? HandlerSince, long? RequestsSince, bool IsBusy)
 {
     /// <summary>Whether a stop message would overtake a request.</summary>
     public bool HasRequests => RequestsSince is not null;
@@ -65,7 +65,7 @@ internal readonly record struct FamilyWork(int Backlog, long? HandlerSince, long
 /// </summary>
 /// <param name="childrenOf">The children of an actor.</param>
 /// <param name="loadOf">Looks at an actor, which may be running on another thread.</param>
-internal sealed class Families<TActor>(Func<TActor, IEnumerable<TActor>> childrenOf, Func<TActor, ActorLoad> loadOf)
+internal sealed class ActorTrees<TActor>(Func<TActor, IEnumerable<TActor>> childrenOf, Func<TActor, ActorLoad> loadOf)
     where TActor : notnull
 {
     // When each actor with work was first seen in its present state.
@@ -74,10 +74,10 @@ internal sealed class Families<TActor>(Func<TActor, IEnumerable<TActor>> childre
     /// <param name="heads">The entities or singletons.</param>
     /// <param name="now">The current time.</param>
     /// <param name="observe">Gets each actor whose work counts.</param>
-    public FamilyWork Look(IEnumerable<TActor> heads, long now, Action<TActor, ActorLoad>? observe = null)
+    public TreeWork Look(IEnumerable<TActor> heads, long now, Action<TActor, ActorLoad>? observe = null)
     {
         var members = heads.SelectMany(head => FamilyOf(head, isHead: true, isEntity: true)).ToList();
-        var work = default(FamilyWork);
+        var work = default(TreeWork);
         foreach (var (actor, isHead, _, load) in members)
         {
             var first = FirstSighting(actor, load, now);
@@ -93,7 +93,7 @@ internal sealed class Families<TActor>(Func<TActor, IEnumerable<TActor>> childre
         return work;
     }
 
-    private static FamilyWork Add(FamilyWork work, in ActorLoad load, bool isHead, in Sighting first)
+    private static TreeWork Add(TreeWork work, in ActorLoad load, bool isHead, in Sighting first)
     {
         var backlog = load.Backlog;
         var isHandling = load is { IsRunning: true, IsOwn: false };
@@ -110,7 +110,7 @@ internal sealed class Families<TActor>(Func<TActor, IEnumerable<TActor>> childre
 
     private static long Earliest(long? soFar, long time) => Math.Min(soFar ?? time, time);
 
-    private static bool CanBeOvertaken(in ActorLoad load, bool isHead) => !isHead || !load.IsPlain || load.Kept > 0;
+    private static bool CanBeOvertaken(in ActorLoad load, bool isHead) => !isHead || !load.StopsInOrder || load.Kept > 0;
 
     /// <summary>Whether an actor has got a request since the first look.</summary>
     private bool IsHidden(Member member)

@@ -21,7 +21,7 @@ internal enum PathStep
 /// Three classes keep a step that is needed again and again: <see cref="BatchTrial"/>, <see cref="PathMtuDiscovery"/> and
 /// <see cref="PeerRoute"/>. Pure. Nanoseconds.
 /// </remarks>
-internal sealed class PathLadder(SendLanes lanes)
+internal sealed class LossEscalation(SendLanes lanes)
 {
     // The byte that is watched. The rest of its lane waits for it.
     private int _lane;

@@ -18,7 +18,7 @@ namespace ActorUdp.Protocol;
 /// <param name="maximum">The largest window.</param>
 /// <param name="seed">Differs at both ends.</param>
 /// <param name="ofUdp">For a try: the window of UDP. What a failed try leaves in the socket takes the link from UDP.</param>
-internal sealed class StreamWindow(long maximum, int seed, long? ofUdp = null) : ICongestionController
+internal sealed class TcpWindow(long maximum, int seed, long? ofUdp = null) : ICongestionController
 {
     /// <summary>How long data may wait in buffers. It keeps TCP busy during a repair, or while a thread waits.</summary>
     public const long Wait = 100 * MonotonicNanos.PerMillisecond;

@@ -12,7 +12,7 @@ namespace ActorUdp.Sockets;
 /// recovery and congestion control work as over UDP, so a connection can change its path at any time. Sending is thread-safe and
 /// never waits.
 /// </summary>
-internal sealed class StreamSocket : IDatagramSocket
+internal sealed class TcpDatagramSocket : IDatagramSocket
 {
     /// <summary>The size in bytes of the length before each datagram.</summary>
     public const int LengthSize = sizeof(ushort);
@@ -40,7 +40,7 @@ internal sealed class StreamSocket : IDatagramSocket
     /// <param name="options">Sets the options; null: those of the system.</param>
     /// <exception cref="SocketException">The connection has ended.</exception>
     /// <exception cref="IOException">The connection has ended.</exception>
-    public StreamSocket(
+    public TcpDatagramSocket(
         Socket socket, ReceivePool pool, TimeProvider time, TimeSpan firstTimeout, TimeSpan idleTimeout,
         SocketOptions? options = null)
         : this(
@@ -62,7 +62,7 @@ internal sealed class StreamSocket : IDatagramSocket
     /// <param name="time">Measures the timeouts.</param>
     /// <param name="firstTimeout">The first timeout.</param>
     /// <param name="idleTimeout">Later ones.</param>
-    public StreamSocket(Stream stream, SocketAddress remote, ReceivePool pool, TimeProvider time, TimeSpan firstTimeout, TimeSpan idleTimeout)
+    public TcpDatagramSocket(Stream stream, SocketAddress remote, ReceivePool pool, TimeProvider time, TimeSpan firstTimeout, TimeSpan idleTimeout)
     {
         _stream = stream;
         _pool = pool;
@@ -85,7 +85,7 @@ internal sealed class StreamSocket : IDatagramSocket
     /// <summary>Larger datagrams would only delay urgent ones.</summary>
     public int DatagramSize => 16 << 10;
 
-    public bool IsStream => true;
+    public bool IsOverTcp => true;
 
     /// <summary>Whether the connection has ended. Thread-safe.</summary>
     public bool IsClosed => Volatile.Read(ref _isClosed);
@@ -94,17 +94,17 @@ internal sealed class StreamSocket : IDatagramSocket
     public void Start(IDatagramHandler handler) => _ = Task.Run(() => ReceiveAsync(handler));
 
     /// <inheritdoc/>
-    public SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to) => SendTrain(datagram, datagram.Length, to, out _);
+    public SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to) => SendBatch(datagram, datagram.Length, to, out _);
 
     /// <inheritdoc/>
-    public SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+    public SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
     {
         sent = 0;
         lock (_lock)
         {
-            while (sent < train.Length && !_isClosed)
+            while (sent < batch.Length && !_isClosed)
             {
-                var datagram = train.Slice(sent, Math.Min(segment, train.Length - sent));
+                var datagram = batch.Slice(sent, Math.Min(segment, batch.Length - sent));
                 if (_waitingBytes + LengthSize + datagram.Length > MaximumWaiting)
                     return SocketError.WouldBlock;
                 if (_waiting.Length == 0)

@@ -7,9 +7,9 @@ namespace ActorUdp.Remote.HandOff;
 /// Reports each entity, singleton or descendant that a hand-off stops with work left. Akka calls it after an actor's
 /// <c>PostStop</c>, before the mailbox becomes dead letters. Thread-safe.
 /// </summary>
-internal sealed class Leftovers(LocalSingletons singletons, Membership members, LossReports reports) : ActorProducerPluginBase
+internal sealed class UnfinishedWork(LocalSingletons singletons, Membership members, LossReports reports) : ActorProducerPluginBase
 {
-    private readonly ConditionalWeakTable<IActorRef, Leftovers> _passivated = [];
+    private readonly ConditionalWeakTable<IActorRef, UnfinishedWork> _passivated = [];
 
     /// <summary>An entity gets its stop message outside a hand-off.</summary>
     public void Expect(IActorRef entity) => _passivated.AddOrUpdate(entity, this);
@@ -21,21 +21,21 @@ internal sealed class Leftovers(LocalSingletons singletons, Membership members, 
         // Akka also calls it for a restart.
         if (context is not ActorCell { ChildrenContainer.IsTerminating: true } own || !ActorInternals.MayHaveLeft(own, actor))
             return;
-        var family = ActorInternals.AncestorsOf(own.Self).Prepend(own.Self);
-        var shard = family.Select(MailboxFilter.Of).OfType<ShardFilter>().FirstOrDefault();
-        if ((shard?.Self.Path.Parent ?? singletons.ManagerOf(own.Self)?.Path) is not { } host)
+        var tree = ActorInternals.AncestorsOf(own.Self).Prepend(own.Self);
+        var shard = tree.Select(MailboxFilter.Of).OfType<ShardFilter>().FirstOrDefault();
+        if ((shard?.Self.Path.Parent ?? singletons.ManagerOf(own.Self)?.Path) is not { } home)
             return;
         var moves = shard?.IsStopping == true || members.Leaves;
-        var wasAwaited = family.Any(one => _passivated.TryGetValue(one, out _)) && ActorInternals.DelaysPassivation(own.Self);
+        var wasAwaited = tree.Any(one => _passivated.TryGetValue(one, out _)) && ActorInternals.DelaysPassivation(own.Self);
         if (!moves && !wasAwaited)
             return;
-        var familyEnds = shard?.IsStopping == true || members.HasLeft || wasAwaited;
-        var isInterrupted = ActorInternals.IsInterrupted(own, familyEnds);
+        var treeEnds = shard?.IsStopping == true || members.HasLeft || wasAwaited;
+        var isInterrupted = ActorInternals.IsInterrupted(own, treeEnds);
         var (messages, writes) = ActorInternals.DropMessages(own, actor);
         if (messages + writes == 0 && !isInterrupted)
             return;
         var when = isInterrupted ? "in the middle of a handler" : "before it had finished";
         var problem = $"{own.Self.Path.ToStringWithoutAddress()} was stopped {when} (unread messages: {messages}, open writes: {writes})";
-        reports.Report(HandOffWait.Drain, host, shard?.Id, problem, moves: moves);
+        reports.Report(HandOffWait.Drain, home, shard?.Id, problem, moves: moves);
     }
 }

@@ -9,7 +9,7 @@ namespace ActorUdp.Remote.Tcp;
 /// </summary>
 /// <param name="inner">The connection.</param>
 /// <param name="head">What was already read from it.</param>
-internal sealed class TlsCarrier(Stream inner, ReadOnlyMemory<byte> head = default) : Stream
+internal sealed class TlsInnerStream(Stream inner, ReadOnlyMemory<byte> head = default) : Stream
 {
     private const int RecordHeadSize = 5;
 

@@ -7,28 +7,28 @@ using static ActorUdp.Sockets.Linux.SystemErrors;
 namespace ActorUdp.Sockets.Linux;
 
 /// <summary>
-/// Receives many datagrams with one system call: coalesced datagrams of one sender (UDP_GRO) or trains of several senders
+/// Receives many datagrams with one system call: coalesced datagrams of one sender (UDP_GRO) or batches of several senders
 /// (recvmmsg). One instance serves all sockets of a thread. Not thread-safe.
 /// </summary>
 /// <param name="calls">The system calls.</param>
-internal sealed unsafe class TrainReceiver(SystemCalls calls)
+internal sealed unsafe class BatchReceiver(SystemCalls calls)
 {
-    /// <summary>The largest number of trains per call.</summary>
-    public const int MaximumTrains = 8;
+    /// <summary>The largest number of batches per call.</summary>
+    public const int MaximumBatches = 8;
 
     private const int NameSize = 128;
     private const int ControlSize = 128;
 
     // The arrays are pinned because the kernel accesses them.
-    private readonly MultiMessageHeader[] _messages = GC.AllocateArray<MultiMessageHeader>(MaximumTrains, pinned: true);
-    private readonly IoVector[] _vectors = GC.AllocateArray<IoVector>(MaximumTrains, pinned: true);
-    private readonly byte[] _names = GC.AllocateArray<byte>(MaximumTrains * NameSize, pinned: true);
-    private readonly byte[] _controls = GC.AllocateArray<byte>(MaximumTrains * ControlSize, pinned: true);
+    private readonly MultiMessageHeader[] _messages = GC.AllocateArray<MultiMessageHeader>(MaximumBatches, pinned: true);
+    private readonly IoVector[] _vectors = GC.AllocateArray<IoVector>(MaximumBatches, pinned: true);
+    private readonly byte[] _names = GC.AllocateArray<byte>(MaximumBatches * NameSize, pinned: true);
+    private readonly byte[] _controls = GC.AllocateArray<byte>(MaximumBatches * ControlSize, pinned: true);
 
-    // The buffer for all trains except the first. Allocated when it is first needed.
+    // The buffer for all batches except the first. Allocated when it is first needed.
     private byte[] _others = [];
 
-    /// <summary>Whether the system refuses recvmmsg, so that each call receives one train.</summary>
+    /// <summary>Whether the system refuses recvmmsg, so that each call receives one batch.</summary>
     public bool IsRefused { get; private set; }
 
     /// <summary>How often the thread has polled its sockets.</summary>
@@ -39,13 +39,13 @@ internal sealed unsafe class TrainReceiver(SystemCalls calls)
     /// </summary>
     public uint Dropped { get; private set; }
 
-    /// <summary>Receives up to a number of trains without waiting.</summary>
+    /// <summary>Receives up to a number of batches without waiting.</summary>
     /// <param name="socket">The socket.</param>
-    /// <param name="first">The buffer for the first train.</param>
+    /// <param name="first">The buffer for the first batch.</param>
     /// <param name="wanted">
-    /// The maximum number of trains, up to <see cref="MaximumTrains"/>. All except the first are only valid until the next call.
+    /// The maximum number of batches, up to <see cref="MaximumBatches"/>. All except the first are only valid until the next call.
     /// </param>
-    /// <param name="received">The number of received trains.</param>
+    /// <param name="received">The number of received batches.</param>
     /// <returns>0, or the system's error number.</returns>
     public int Receive(SafeHandle socket, ReceiveBuffer first, int wanted, out int received)
     {
@@ -67,8 +67,8 @@ internal sealed unsafe class TrainReceiver(SystemCalls calls)
         return 0;
     }
 
-    /// <summary>Returns a received train: datagrams of the same size, except that the last one may be shorter.</summary>
-    /// <param name="index">The index of the train.</param>
+    /// <summary>Returns a received batch: datagrams of the same size, except that the last one may be shorter.</summary>
+    /// <param name="index">The index of the batch.</param>
     /// <param name="source">
     /// Receives the source address. A <see cref="PathAddress"/> also receives the local one. Null for connected sockets.
     /// </param>
@@ -109,7 +109,7 @@ internal sealed unsafe class TrainReceiver(SystemCalls calls)
         return dropped;
     }
 
-    /// <returns>The number of trains, or a negative error number.</returns>
+    /// <returns>The number of batches, or a negative error number.</returns>
     private int Receive(SafeHandle socket, int wanted)
     {
         int result;
@@ -128,7 +128,7 @@ internal sealed unsafe class TrainReceiver(SystemCalls calls)
     private void Prepare(ReceiveBuffer first, int wanted)
     {
         if (wanted > 1 && _others.Length == 0)
-            _others = GC.AllocateUninitializedArray<byte>((MaximumTrains - 1) * ReceiveBuffer.Size, pinned: true);
+            _others = GC.AllocateUninitializedArray<byte>((MaximumBatches - 1) * ReceiveBuffer.Size, pinned: true);
         for (var i = 0; i < wanted; i++)
         {
             var target = i == 0 ? Pointer(first.Memory) : Pointer(_others, (i - 1) * ReceiveBuffer.Size);

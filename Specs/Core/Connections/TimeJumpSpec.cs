@@ -5,7 +5,7 @@ using ActorUdp.Specs.Core.Support;
 namespace ActorUdp.Specs.Core.Connections;
 
 /// <summary>Time in which a process was suspended, or by which its clock jumped, doesn't count as silence of its peer.</summary>
-public class AbsenceSpec
+public class TimeJumpSpec
 {
     private const int Lane = LaneIds.FirstOrdinary;
 

@@ -4,7 +4,7 @@ namespace ActorUdp.Protocol;
 /// Decides when a connection over a flow believes a Reset. A NAT may have given the flow's port to another process, and all processes
 /// that claim one address compute the same token. So the peer must first answer a Hello, and then the Reset must come again.
 /// </summary>
-internal struct ResetDoubt
+internal struct ResetCheck
 {
     private bool _hasReset;
     private bool _hasAnswered;

@@ -8,7 +8,7 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Specs.Remote.Paths;
 
 /// <summary>Over TCP, datagrams travel in frames of their own, if both ends of Akka's connection offer that.</summary>
-public sealed class TrainSpec : TwoPathsSpec
+public sealed class BatchFramesSpec : TwoPathsSpec
 {
     private const string Tcp = "actor-udp.path = tcp\n";
 
@@ -24,15 +24,15 @@ public sealed class TrainSpec : TwoPathsSpec
     [InlineData("actor-udp.maximum-datagram-size = 1200 B", true)]
     [InlineData("akka.remote.use-passive-connections = off", true)]
     [InlineData("akka.remote.dot-netty.tcp.applied-adapters = [gremlin]", false)]
-    public async Task Both_directions_use_trains_unless_an_adapter_must_see_the_messages(string settings, bool usesTrains)
+    public async Task Both_directions_use_batches_unless_an_adapter_must_see_the_messages(string settings, bool usesBatches)
     {
         RemoteNode a = Start("a", Tcp + settings), b = Start("b", Tcp + settings);
 
         await Task.WhenAll(NumberedMessages.BothWays(a, b).Select(messages => messages.Stop()));
         await EchoesLargeMessage(a, b);
 
-        Assert.Equal(usesTrains, CarrierOf(a, b) is not null);
-        Assert.Equal(usesTrains, CarrierOf(b, a) is not null);
+        Assert.Equal(usesBatches, ConnectionOf(a, b) is not null);
+        Assert.Equal(usesBatches, ConnectionOf(b, a) is not null);
     }
 
     [Theory]
@@ -62,30 +62,30 @@ public sealed class TrainSpec : TwoPathsSpec
     }
 
     [Fact]
-    public async Task A_node_with_DotNetty_skips_the_offer_and_gets_no_train()
+    public async Task A_node_with_DotNetty_skips_the_offer_and_gets_no_batch()
     {
         RemoteNode a = Start("a", Tcp), b = Start("b", Remoting.DotNetty);
 
         await a.Reaches(b);
 
-        Assert.Null(CarrierOf(a, b));
+        Assert.Null(ConnectionOf(a, b));
     }
 
     [Theory]
     [InlineData("")]
     [InlineData(Tuned)]
     [Trait("Category", "Slow")]
-    public async Task No_message_is_lost_when_the_connection_breaks_and_the_next_one_has_trains_again(string threads)
+    public async Task No_message_is_lost_when_the_connection_breaks_and_the_next_one_has_batches_again(string threads)
     {
         var settings = Tcp + threads + "akka.remote.retry-gate-closed-for = 200 ms";
         RemoteNode a = Start("a", settings), b = Start("b", settings);
         var messages = NumberedMessages.BothWays(a, b);
         await Flow(messages);
-        var broken = (TrainConnection)CarrierOf(a, b)!;
+        var broken = (BatchConnection)ConnectionOf(a, b)!;
 
         broken.Disassociate("the spec breaks it", a.System.Log);
 
-        await Eventually.Holds(() => CarrierOf(a, b) is { } next && !ReferenceEquals(next, broken), () => "There is no new connection.");
+        await Eventually.Holds(() => ConnectionOf(a, b) is { } next && !ReferenceEquals(next, broken), () => "There is no new connection.");
         await Task.WhenAll(messages.Select(flow => flow.Stop()));
     }
 
@@ -120,16 +120,16 @@ public sealed class TrainSpec : TwoPathsSpec
     }
 
     [Fact]
-    public async Task Trains_with_any_bytes_do_not_disturb_a_node()
+    public async Task Batches_with_any_bytes_do_not_disturb_a_node()
     {
         RemoteNode a = Start("a", Tcp), b = Start("b", Tcp);
         await a.Reaches(b);
-        var carrier = CarrierOf(a, b)!;
+        var connection = ConnectionOf(a, b)!;
         var noise = new byte[3_000];
         new Random(1).NextBytes(noise);
 
         foreach (var (length, segment) in ((int, int)[])[(0, 0), (5, 0), (1, 1), (3_000, 1), (3_000, 100), (3_000, ushort.MaxValue)])
-            Assert.True(carrier.TryWrite(noise.AsSpan(0, length), segment));
+            Assert.True(connection.TryWrite(noise.AsSpan(0, length), segment));
 
         await EchoesLargeMessage(a, b);
     }
@@ -144,7 +144,7 @@ public sealed class TrainSpec : TwoPathsSpec
     {
         var handler = new Lengths();
 
-        TrainFrames.Read(TrainFrames.Of(new byte[length], segment).Memory, handler, new SocketAddress(AddressFamily.InterNetwork));
+        BatchFrames.Read(BatchFrames.Of(new byte[length], segment).Memory, handler, new SocketAddress(AddressFamily.InterNetwork));
 
         Assert.Equal(expected, string.Join(' ', handler.All));
     }
@@ -156,40 +156,40 @@ public sealed class TrainSpec : TwoPathsSpec
     [InlineData(128_000, 65_507)]
     [InlineData(ulong.MaxValue, 65_507)]
     public void A_frame_with_its_heads_fits_the_limit_that_the_reader_has_named(ulong named, int datagramBytes) =>
-        Assert.Equal(datagramBytes, TrainFrames.LimitFor(named));
+        Assert.Equal(datagramBytes, BatchFrames.LimitFor(named));
 
     [Fact]
     public void A_dialer_that_claims_an_address_does_not_replace_the_connection_to_it()
     {
-        var carriers = new TrainCarriers();
-        Carrier dialed = new(isDialed: true), accepted = new(isDialed: false);
-        carriers.OnUsed(_node, dialed);
+        var connections = new BatchConnections();
+        FakeConnection dialed = new(isDialed: true), accepted = new(isDialed: false);
+        connections.OnUsed(_node, dialed);
 
-        carriers.OnUsed(_node, accepted);
-        carriers.OnEnded(_node, accepted);
-        Assert.Same(dialed, carriers.Find(_node));
+        connections.OnUsed(_node, accepted);
+        connections.OnEnded(_node, accepted);
+        Assert.Same(dialed, connections.Find(_node));
 
-        carriers.OnEnded(_node, dialed);
-        Assert.Null(carriers.Find(_node));
+        connections.OnEnded(_node, dialed);
+        Assert.Null(connections.Find(_node));
     }
 
     [Fact]
     public void A_dialer_that_claims_an_address_only_gets_the_answers_to_its_own_datagrams()
     {
-        var carriers = new TrainCarriers();
-        Carrier dialed = new(isDialed: true), accepted = new(isDialed: false);
+        var connections = new BatchConnections();
+        FakeConnection dialed = new(isDialed: true), accepted = new(isDialed: false);
         ActorAddress node = new(Nobody.Instance), claimed = new(Nobody.Instance);
-        carriers.OnUsed(Nobody.Instance.Path.Address, dialed);
-        carriers.OnArrival(claimed, accepted);
+        connections.OnUsed(Nobody.Instance.Path.Address, dialed);
+        connections.OnArrival(claimed, accepted);
 
-        carriers.TryWrite([1], 1, node);
-        carriers.TryWrite([2], 1, claimed);
+        connections.TryWrite([1], 1, node);
+        connections.TryWrite([2], 1, claimed);
 
         Assert.Equal([1], dialed.Written);
         Assert.Equal([2], accepted.Written);
     }
 
-    private static ITrainCarrier? CarrierOf(RemoteNode from, RemoteNode to) => NodeWiring.Of(from.System)!.Links.Socket.Carriers.Find(to.Address);
+    private static IBatchConnection? ConnectionOf(RemoteNode from, RemoteNode to) => NodeWiring.Of(from.System)!.Links.Socket.Connections.Find(to.Address);
 
     private static async Task EchoesLargeMessage(RemoteNode from, RemoteNode to)
     {
@@ -202,7 +202,7 @@ public sealed class TrainSpec : TwoPathsSpec
         Assert.True(large.AsSpan().SequenceEqual(returned));
     }
 
-    private sealed class Carrier(bool isDialed) : ITrainCarrier
+    private sealed class FakeConnection(bool isDialed) : IBatchConnection
     {
         public bool HasEnded => false;
 
@@ -210,9 +210,9 @@ public sealed class TrainSpec : TwoPathsSpec
 
         public List<byte> Written { get; } = [];
 
-        public bool TryWrite(ReadOnlySpan<byte> train, int segment)
+        public bool TryWrite(ReadOnlySpan<byte> batch, int segment)
         {
-            Written.AddRange(train);
+            Written.AddRange(batch);
             return true;
         }
     }

@@ -2,12 +2,12 @@ using ActorUdp.Protocol;
 
 namespace ActorUdp.Specs.Core.Paths;
 
-public sealed class RelapseWaitSpec
+public sealed class PathBackoffSpec
 {
     [Fact]
     public void The_wait_doubles_up_to_four_minutes_and_begins_anew_after_ten_good_ones()
     {
-        var wait = new RelapseWait();
+        var wait = new PathBackoff();
         List<long> seconds = [];
         var now = 0L;
         foreach (var worksFor in (int[])[1, 1, 1, 1, 1, 1, 599, 600, 1])

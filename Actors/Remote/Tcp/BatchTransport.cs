@@ -5,9 +5,9 @@ using Akka.Remote.Transport;
 namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
-/// Stands between Akka and its TCP transport, and makes each connection a <see cref="TrainConnection"/>. Thread-safe.
+/// Stands between Akka and its TCP transport, and makes each connection a <see cref="BatchConnection"/>. Thread-safe.
 /// </summary>
-internal sealed class TrainTransport : Transport, IWrappingTransport
+internal sealed class BatchTransport : Transport, IWrappingTransport
 {
     /// <summary>The key for the class of the transport below this one.</summary>
     public const string InnerClass = "actor-udp-inner-class";
@@ -18,13 +18,13 @@ internal sealed class TrainTransport : Transport, IWrappingTransport
     private readonly TcpTransport? _safeDialer;
 
     /// <summary>Called by Akka.</summary>
-    public TrainTransport(ActorSystem system, Config config)
+    public BatchTransport(ActorSystem system, Config config)
     {
         var type = Type.GetType(config.GetString(InnerClass), throwOnError: true)!;
         const BindingFlags Flags = BindingFlags.Instance | BindingFlags.Public | BindingFlags.DoNotWrapExceptions;
         Inner = (Transport)Activator.CreateInstance(type, Flags, binder: null, [system, config], culture: null)!;
         _node = TcpReplacement.Of(system)!;
-        _node.Socket.Carriers.AreOffered = _node.Local.Path != PathKind.Udp;
+        _node.Socket.Connections.AreOffered = _node.Local.Path != PathKind.Udp;
         if (_node.Local.Tls is { Node.DialsTls: true } && Inner is not TcpTransport)
             _safeDialer = new(system, config);
         System = system;
@@ -67,10 +67,10 @@ internal sealed class TrainTransport : Transport, IWrappingTransport
         return (address, akka);
     }
 
-    private TrainConnection Wrap(AssociationHandle connection, Address? dialed) =>
+    private BatchConnection Wrap(AssociationHandle connection, Address? dialed) =>
         new(connection, _node.Socket, MaximumPayloadBytes, dialed);
 
-    private sealed class Acceptor(IAssociationEventListener akka, TrainTransport owner) : IAssociationEventListener
+    private sealed class Acceptor(IAssociationEventListener akka, BatchTransport owner) : IAssociationEventListener
     {
         public void Notify(IAssociationEvent ev) => akka.Notify(ev is InboundAssociation accepted
             ? new InboundAssociation(owner.Wrap(accepted.Association, dialed: null))

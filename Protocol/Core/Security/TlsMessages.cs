@@ -9,7 +9,7 @@ namespace ActorUdp.Protocol;
 /// two ends know them. The dialer's message also has the address that it dialed and its complete Hello, the listener's has a
 /// Welcome or a Reject.
 /// </summary>
-internal static class TlsTerms
+internal static class TlsMessages
 {
     /// <summary>The size of each end's random number in bytes.</summary>
     public const int RandomSize = 32;

@@ -3,7 +3,7 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Specs.Core.Congestion;
 
 /// <summary>Transfers through a TCP connection whose buffers take everything.</summary>
-public sealed class StreamWindowSpec
+public sealed class TcpWindowSpec
 {
     private const double Second = MonotonicNanos.PerSecond;
 
@@ -14,7 +14,7 @@ public sealed class StreamWindowSpec
     private long _order;
     private double _roundTrip;
 
-    public StreamWindowSpec()
+    public TcpWindowSpec()
     {
         _there = new(this, seed: 1);
         _back = new(this, seed: 2) { Other = _there };
@@ -28,7 +28,7 @@ public sealed class StreamWindowSpec
     [InlineData(20_000, 40_000)]
     [InlineData(1 << 20, 128 << 10)]
     public void A_try_begins_with_little_more_than_UDP_has_in_flight(long ofUdp, long expected) =>
-        Assert.Equal(expected, new StreamWindow(maximum: 64 << 20, seed: 0, ofUdp).Window);
+        Assert.Equal(expected, new TcpWindow(maximum: 64 << 20, seed: 0, ofUdp).Window);
 
     /// <summary>The rate and the queues of others change once.</summary>
     [Theory]
@@ -113,9 +113,9 @@ public sealed class StreamWindowSpec
         _now = end;
     }
 
-    private sealed class Direction(StreamWindowSpec path, int seed)
+    private sealed class Direction(TcpWindowSpec path, int seed)
     {
-        private readonly StreamWindow _window = new(maximum: 64 << 20, seed);
+        private readonly TcpWindow _window = new(maximum: 64 << 20, seed);
         private readonly RttEstimator _rtt = new(100 * MonotonicNanos.PerMillisecond);
         private long _freeAt;
         private long _arrivesAt;

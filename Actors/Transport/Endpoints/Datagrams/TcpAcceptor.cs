@@ -6,7 +6,7 @@ namespace ActorUdp.Endpoints;
 /// <summary>
 /// Accepts connections over TCP and WebSocket. Their datagrams are routed like those of the listener's socket. Thread-safe.
 /// </summary>
-internal sealed class StreamAcceptor(NodeServices services, RoutedSockets sockets) : IDisposable
+internal sealed class TcpAcceptor(NodeServices services, RoutedSockets sockets) : IDisposable
 {
     // The system may be out of file descriptors for a while.
     private static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(100);
@@ -32,7 +32,7 @@ internal sealed class StreamAcceptor(NodeServices services, RoutedSockets socket
     public void Release(ulong host) => _counts.Remove(host);
 
     /// <summary>Receives the datagrams of a connection until it is closed.</summary>
-    public async Task ReceiveAsync(StreamSocket connection, ulong host)
+    public async Task ReceiveAsync(TcpDatagramSocket connection, ulong host)
     {
         using var disposal = _end.Token.Register(connection.Dispose);
         connection.Start(sockets.NewRouter(connection));

@@ -10,9 +10,9 @@ namespace ActorUdp.Protocol;
 /// </param>
 /// <param name="Uid">The peer's incarnation at the last connection, or 0 before the first.</param>
 /// <param name="Features">What that incarnation understands.</param>
-internal sealed record ConnectionTerms(ulong Epoch, ulong Uid, Features Features)
+internal sealed record ConnectionParameters(ulong Epoch, ulong Uid, Features Features)
 {
-    public static readonly ConnectionTerms None = new(0, 0, Features.None);
+    public static readonly ConnectionParameters None = new(0, 0, Features.None);
 
     /// <summary>Whether a message may use a feature. It must then have this <see cref="Epoch"/>.</summary>
     public bool Allows(Features feature) => Epoch != 0 && (Features & feature) != 0;
