@@ -3,9 +3,9 @@ using System.Reflection;
 namespace ActorUdp.Configuration;
 
 /// <summary>
-/// The keys of section <c>actor-udp</c>, in the order of akka.hocon. Each is defined in two places: akka.hocon has its
-/// documentation and default, and a property of <see cref="UdpSettings"/> or <see cref="ProtocolSettings"/> has its type and
-/// range, and the same default.
+/// The keys of section <c>actor-udp</c>, in the order of akka.hocon. That file has each key's documentation and default. A
+/// property of <see cref="UdpSettings"/> or <see cref="ProtocolSettings"/> has its type and range, and the same default. For
+/// Akka.Hosting, <c>ActorUdpOptions</c> has a property of the same name.
 /// </summary>
 /// <remarks>Loading the keys takes time, so a node without the section starts without them.</remarks>
 internal static class SettingKeys
