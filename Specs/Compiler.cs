@@ -18,7 +18,8 @@ public sealed class Compiler(string references)
         global using System.Threading.Tasks;
         """;
 
-    private readonly MetadataReference[] _references = [.. File.ReadLines(references).Select(path => MetadataReference.CreateFromFile(path))];
+    private readonly MetadataReference[] _references =
+        [.. File.ReadLines(references).Select(path => MetadataReference.CreateFromFile(path))];
 
     /// <returns>The assembly, if there are no errors.</returns>
     public (byte[]? Assembly, string Errors) Compile(bool isProgram, params string[] files)

@@ -65,7 +65,8 @@ internal sealed class FastFormats : IFormatPackage
         _local = refs.Local;
         _peers = peers;
         _actors.Start(encoder);
-        _announcer = _system.SystemActorOf(Announcer.Props(this, refs, encoder, sender), LaneChoice.Announcer["/system/".Length..]);
+        _announcer = _system.SystemActorOf(
+            Announcer.Props(this, refs, encoder, sender), LaneChoice.Announcer["/system/".Length..]);
     }
 
     /// <inheritdoc/>
@@ -156,7 +157,8 @@ internal sealed class FastFormats : IFormatPackage
     }
 
     // A method of its own, so that other messages allocate no closure.
-    private void VerifyLater(MessageFormat format, MessageFormat[] parts, byte[] bytes) => _ = Task.Run(() => Verify(format, parts, bytes));
+    private void VerifyLater(MessageFormat format, MessageFormat[] parts, byte[] bytes) =>
+        _ = Task.Run(() => Verify(format, parts, bytes));
 
     /// <summary>Finds out whether a message arrives as it was sent. The first ones of its type wait for that.</summary>
     private void Verify(MessageFormat format, MessageFormat[] parts, byte[] bytes)
@@ -235,11 +237,16 @@ internal sealed class FastFormats : IFormatPackage
         List<string> problems = [];
         MessageFormat?[] formats =
         [
-            type.IsDefined(typeof(MemoryPackableAttribute), inherit: false) ? Create(typeof(PackedFormat<>), type, problems) : null,
+            type.IsDefined(typeof(MemoryPackableAttribute), inherit: false)
+                ? Create(typeof(PackedFormat<>), type, problems)
+                : null,
             Create(typeof(RecordFormat<>), type, problems),
         ];
         if (formats.All(format => format is null))
-            _log.Warning("Messages of type {MessageType} keep Akka's format: {Reason}.", type, string.Join("; ", problems.Distinct()));
+        {
+            _log.Warning(
+                "Messages of type {MessageType} keep Akka's format: {Reason}.", type, string.Join("; ", problems.Distinct()));
+        }
         return new MessageType([.. formats.OfType<MessageFormat>()], null);
     }
 
@@ -277,8 +284,11 @@ internal sealed class FastFormats : IFormatPackage
     {
         while (type.Container is { } container)
         {
-            if (container.MessageIn(message) is not { } inner || !container.IsFor(_system.Serialization.FindSerializerFor(message)))
+            if (container.MessageIn(message) is not { } inner
+                || !container.IsFor(_system.Serialization.FindSerializerFor(message)))
+            {
                 return null;
+            }
             (message, type) = (inner, TypeOf(inner.GetType()));
         }
         return type.IsOrdinary ? null : message;
@@ -286,7 +296,9 @@ internal sealed class FastFormats : IFormatPackage
 
     /// <summary>Returns a copy of a message of Akka with another one in place of the application's.</summary>
     private object Replace(object message, EncodedMessage content) =>
-        TypeOf(message.GetType()).Container is { } container ? container.With(message, Replace(container.MessageIn(message)!, content)) : content;
+        TypeOf(message.GetType()).Container is { } container
+            ? container.With(message, Replace(container.MessageIn(message)!, content))
+            : content;
 
     private FormattedMessage Lend(object message, MessageFormat format)
     {
@@ -309,8 +321,11 @@ internal sealed class FastFormats : IFormatPackage
 
     private MessageFormat? Find(string manifest)
     {
-        if (manifest.Length < 2 || Interlocked.Increment(ref _found) > MaximumFound || TypeNames.Find(manifest.AsSpan(1)) is not { } type || !IsAllowed(type))
+        if (manifest.Length < 2 || Interlocked.Increment(ref _found) > MaximumFound
+            || TypeNames.Find(manifest.AsSpan(1)) is not { } type || !IsAllowed(type))
+        {
             return null;
+        }
         return Array.Find([.. TypeOf(type).Formats, FormatOfPart(type)], format => format?.Manifest == manifest);
     }
 
@@ -338,7 +353,8 @@ internal readonly record struct FormatOffer(MessageFormat[] Formats, SerializedM
 /// <param name="offers">The message in fast formats.</param>
 /// <param name="byDefault">The message in the default format; null if its serializer failed.</param>
 /// <param name="failure">Why it failed.</param>
-internal sealed class FormatOffers(FastFormats formats, List<FormatOffer> offers, SerializedMessage? byDefault, Exception? failure) : FormatChoice
+internal sealed class FormatOffers(
+    FastFormats formats, List<FormatOffer> offers, SerializedMessage? byDefault, Exception? failure) : FormatChoice
 {
     /// <inheritdoc/>
     public override long Size => offers.Sum(offer => offer.Message.Payload.Length) + (byDefault?.Payload.Length ?? 0);

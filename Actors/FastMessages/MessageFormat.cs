@@ -17,7 +17,9 @@ internal abstract class MessageFormat(char prefix, Type type)
 
     public Type Type => type;
 
-    /// <summary>Whether objects arrive as they were sent, as far as that is known: constructors and setters may change what they get.</summary>
+    /// <summary>
+    /// Whether objects arrive as they were sent, as far as that is known: constructors and setters may change what they get.
+    /// </summary>
     public bool IsExact
     {
         get => _isExact > 0;
@@ -59,8 +61,11 @@ internal abstract class MessageFormat(char prefix, Type type)
             var second = Serialize(Deserialize(bytes))!;
 
             // Sets and dictionaries may have another order, but only once.
-            if (!second.AsSpan().SequenceEqual(bytes) && !(HasKeys && Serialize(Deserialize(second)).AsSpan().SequenceEqual(second)))
+            if (!second.AsSpan().SequenceEqual(bytes)
+                && !(HasKeys && Serialize(Deserialize(second)).AsSpan().SequenceEqual(second)))
+            {
                 problem = $"a constructor or setter changes {ChangedMember(first, Deserialize(second)) ?? "an object inside it"}";
+            }
         }
         catch (Exception e)
         {
@@ -74,7 +79,9 @@ internal abstract class MessageFormat(char prefix, Type type)
     /// <returns>Null if the message contains something that the format would change.</returns>
     public byte[]? Serialize(object message) => Lend(message) is { Problem: null } formatted ? formatted.Bytes.Keep() : null;
 
-    /// <summary>Like <see cref="Serialize"/>, but the bytes may be in a buffer that this thread uses for its next message.</summary>
+    /// <summary>
+    /// Like <see cref="Serialize"/>, but the bytes may be in a buffer that this thread uses for its next message.
+    /// </summary>
     public abstract FormattedMessage Lend(object message);
 
     /// <summary>Accepts any bytes, and throws any exception if they are invalid.</summary>

@@ -24,7 +24,8 @@ internal static class TypeNames
         {
             return name.Length <= MaximumLength && TypeName.TryParse(name, out var parsed, _options) ? Find(parsed) : null;
         }
-        catch (Exception e) when (e is IOException or BadImageFormatException or ArgumentException or TypeLoadException or NotSupportedException)
+        catch (Exception e)
+            when (e is IOException or BadImageFormatException or ArgumentException or TypeLoadException or NotSupportedException)
         {
             // The name of an assembly isn't valid, or a generic type doesn't allow an argument.
             return null;

@@ -19,13 +19,15 @@ internal sealed partial class TypeAllowList : ITypeFilter
     private readonly FrozenSet<string> _names;
 
     private TypeAllowList(IEnumerable<Type> types) =>
-        _names = types.SelectMany(NeededFor).Select(type => WithoutVersions(type.AssemblyQualifiedName!)).ToFrozenSet(StringComparer.Ordinal);
+        _names = types.SelectMany(NeededFor).Select(type => WithoutVersions(type.AssemblyQualifiedName!))
+            .ToFrozenSet(StringComparer.Ordinal);
 
     /// <param name="types">Assembly-qualified names, with or without versions.</param>
     /// <exception cref="ConfigurationException">A type does not exist.</exception>
     public static TypeAllowList Of(IEnumerable<string> types) => new(types.Select(name =>
         Type.GetType(name, throwOnError: false)
-        ?? throw new ConfigurationException($"allowed-types names '{name}', which is no type of this process; write \"Namespace.Type, Assembly\".")));
+        ?? throw new ConfigurationException(
+            $"allowed-types names '{name}', which is no type of this process; write \"Namespace.Type, Assembly\".")));
 
     /// <inheritdoc/>
     public bool IsAllowed(string typeName)
@@ -45,7 +47,9 @@ internal sealed partial class TypeAllowList : ITypeFilter
             : type.IsSimple && CommonTypes.Contains(type.FullName);
     }
 
-    /// <summary>A listed type, and the enums, interfaces and abstract classes of its members. They are names in other types, or numbers.</summary>
+    /// <summary>
+    /// A listed type, and the enums, interfaces and abstract classes of its members. They are names in other types, or numbers.
+    /// </summary>
     private static IEnumerable<Type> NeededFor(Type listed)
     {
         // Hyperion writes its private parts.
@@ -54,7 +58,8 @@ internal sealed partial class TypeAllowList : ITypeFilter
         var needed = new HashSet<Type> { listed };
         for (var type = listed; type is not null; type = type.BaseType)
         {
-            foreach (var field in type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly))
+            foreach (var field in type.GetFields(
+                BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly))
             {
                 needed.UnionWith(PartsOf(field.FieldType).Where(part =>
                     part.IsEnum || part.IsInterface || (part.IsAbstract && part.Assembly == listed.Assembly)));
@@ -66,7 +71,9 @@ internal sealed partial class TypeAllowList : ITypeFilter
     private static IEnumerable<Type> PartsOf(Type type) =>
         [type, .. (type.HasElementType ? [type.GetElementType()!] : type.GetGenericArguments()).SelectMany(PartsOf)];
 
-    /// <summary>Hyperion names types in full when it writes and without versions when it reads, with a mark for the core library.</summary>
+    /// <summary>
+    /// Hyperion names types in full when it writes and without versions when it reads, with a mark for the core library.
+    /// </summary>
     private static string WithoutVersions(string name) => Versions().Replace(name, "");
 
     [GeneratedRegex(", Version=[^,\\]]*|, Culture=[^,\\]]*|, PublicKeyToken=[^,\\]]*|,%core%", RegexOptions.CultureInvariant)]
@@ -74,8 +81,8 @@ internal sealed partial class TypeAllowList : ITypeFilter
 }
 
 /// <summary>
-/// Types that messages of all applications contain, and that can't do harm whatever another node puts into them. Generic ones are allowed with
-/// allowed arguments.
+/// Types that messages of all applications contain, and that can't do harm whatever another node puts into them. Generic ones are
+/// allowed with allowed arguments.
 /// </summary>
 /// <remarks>
 /// Hyperion sets private members to any value. So types are missing whose code trusts them, for example <see cref="Uri"/> and
@@ -86,31 +93,41 @@ internal static class CommonTypes
     private static readonly FrozenSet<string> _names = new[]
     {
         // Values
-        typeof(object), typeof(string), typeof(bool), typeof(char), typeof(byte), typeof(sbyte), typeof(short), typeof(ushort), typeof(int), typeof(uint),
-        typeof(long), typeof(ulong), typeof(Int128), typeof(UInt128), typeof(BigInteger), typeof(Half), typeof(float), typeof(double), typeof(decimal),
-        typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan), typeof(Guid), typeof(Version), typeof(Nullable<>),
+        typeof(object), typeof(string), typeof(bool), typeof(char), typeof(byte),
+        typeof(sbyte), typeof(short), typeof(ushort), typeof(int), typeof(uint),
+        typeof(long), typeof(ulong), typeof(Int128), typeof(UInt128), typeof(BigInteger),
+        typeof(Half), typeof(float), typeof(double), typeof(decimal),
+        typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly), typeof(TimeOnly),
+        typeof(TimeSpan), typeof(Guid), typeof(Version), typeof(Nullable<>),
 
         // The digits of a BigInteger
         typeof(nuint), typeof(NativeNumber),
 
         // Pairs and more
         typeof(DictionaryEntry), typeof(KeyValuePair<,>),
-        typeof(ValueTuple<>), typeof(ValueTuple<,>), typeof(ValueTuple<,,>), typeof(ValueTuple<,,,>), typeof(ValueTuple<,,,,>), typeof(ValueTuple<,,,,,>),
+        typeof(ValueTuple<>), typeof(ValueTuple<,>), typeof(ValueTuple<,,>),
+        typeof(ValueTuple<,,,>), typeof(ValueTuple<,,,,>), typeof(ValueTuple<,,,,,>),
         typeof(ValueTuple<,,,,,,>), typeof(ValueTuple<,,,,,,,>),
-        typeof(Tuple<>), typeof(Tuple<,>), typeof(Tuple<,,>), typeof(Tuple<,,,>), typeof(Tuple<,,,,>), typeof(Tuple<,,,,,>), typeof(Tuple<,,,,,,>),
+        typeof(Tuple<>), typeof(Tuple<,>), typeof(Tuple<,,>), typeof(Tuple<,,,>),
+        typeof(Tuple<,,,,>), typeof(Tuple<,,,,,>), typeof(Tuple<,,,,,,>),
         typeof(Tuple<,,,,,,,>),
 
         // Collections
         typeof(List<>), typeof(LinkedList<>), typeof(Queue<>), typeof(Stack<>), typeof(HashSet<>), typeof(SortedSet<>),
-        typeof(Dictionary<,>), typeof(SortedDictionary<,>), typeof(SortedList<,>), typeof(ConcurrentDictionary<,>), typeof(ConcurrentQueue<>),
+        typeof(Dictionary<,>), typeof(SortedDictionary<,>), typeof(SortedList<,>),
+        typeof(ConcurrentDictionary<,>), typeof(ConcurrentQueue<>),
         typeof(Collection<>), typeof(ReadOnlyCollection<>), typeof(ReadOnlyDictionary<,>),
-        typeof(ImmutableArray<>), typeof(ImmutableList<>), typeof(ImmutableQueue<>), typeof(ImmutableStack<>), typeof(ImmutableHashSet<>),
+        typeof(ImmutableArray<>), typeof(ImmutableList<>), typeof(ImmutableQueue<>),
+        typeof(ImmutableStack<>), typeof(ImmutableHashSet<>),
         typeof(ImmutableSortedSet<>), typeof(ImmutableDictionary<,>), typeof(ImmutableSortedDictionary<,>),
 
         // Failures
-        typeof(Exception), typeof(AggregateException), typeof(ArgumentException), typeof(ArgumentNullException), typeof(ArgumentOutOfRangeException),
-        typeof(FormatException), typeof(InvalidOperationException), typeof(IOException), typeof(KeyNotFoundException), typeof(NotSupportedException),
-        typeof(NullReferenceException), typeof(OperationCanceledException), typeof(TaskCanceledException), typeof(TimeoutException), typeof(AskTimeoutException),
+        typeof(Exception), typeof(AggregateException), typeof(ArgumentException),
+        typeof(ArgumentNullException), typeof(ArgumentOutOfRangeException),
+        typeof(FormatException), typeof(InvalidOperationException), typeof(IOException),
+        typeof(KeyNotFoundException), typeof(NotSupportedException),
+        typeof(NullReferenceException), typeof(OperationCanceledException),
+        typeof(TaskCanceledException), typeof(TimeoutException), typeof(AskTimeoutException),
 
         // As arguments of others
         typeof(IEnumerable<>), typeof(ICollection<>), typeof(IList<>), typeof(ISet<>), typeof(IDictionary<,>),

@@ -40,7 +40,9 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
 
     public long HeldMessages => _holding?.HeldMessages ?? 0;
 
-    /// <summary>Why seed nodes that run haven't answered. Null if that isn't known, or if this node has joined a cluster.</summary>
+    /// <summary>
+    /// Why seed nodes that run haven't answered. Null if that isn't known, or if this node has joined a cluster.
+    /// </summary>
     public string? JoinProblem => Members is [] ? _seeds?.Problem : null;
 
     /// <inheritdoc cref="OwnMembership.FindProblem"/>
@@ -128,14 +130,16 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
         var cluster = _cluster = Cluster.Get(node.Local.System);
         _membership = new(node.Local, cluster);
         var isOn = node.Local.Settings.ClusterFeatures;
-        node.Liveness.Start(isOn ? new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true) : null);
+        node.Liveness.Start(
+            isOn ? new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true) : null);
         var failed = _failed = new(node.Local, cluster, HasEnded) { UsesShardsOrSingletons = () => _usesShardsOrSingletons };
         var members = AkkaProps.Create(
             () => new ClusterPeers(node.Local.Log, node.Peers, node.Quarantines, node.TestLinks, failed));
         _members = node.Local.System.SystemActorOf(OrdinaryDispatcher.For(members), "actor-udp-cluster");
         if (_handOff is not null)
         {
-            node.Local.System.SystemActorOf(OrdinaryDispatcher.For(AkkaProps.Create<NodeFilter.Actor>()), LeaveQuestions.Recipient);
+            node.Local.System.SystemActorOf(
+                OrdinaryDispatcher.For(AkkaProps.Create<NodeFilter.Actor>()), LeaveQuestions.Recipient);
             if (GracePeriodNote.For(node.Local.Settings) is { } note)
                 node.Local.Log.Info(note);
         }

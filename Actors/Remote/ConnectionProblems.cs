@@ -2,9 +2,12 @@ using ActorUdp.Diagnostics;
 
 namespace ActorUdp.Remote;
 
-/// <summary>Finds out whether this node has joined, whether its messages use UDP, and whether all nodes answer. Thread-safe.</summary>
+/// <summary>
+/// Finds out whether this node has joined, whether its messages use UDP, and whether all nodes answer. Thread-safe.
+/// </summary>
 internal sealed class ConnectionProblems(
-    LocalNode local, RemotePeers peers, PeerStatuses statuses, DepartedNodes departed, OtherProtocols protocols, ClusterFeatures? cluster)
+    LocalNode local, RemotePeers peers, PeerStatuses statuses, DepartedNodes departed,
+    OtherProtocols protocols, ClusterFeatures? cluster)
 {
     private bool WantsUdp => !local.Services.UsesOnlyTcp;
 
@@ -21,7 +24,8 @@ internal sealed class ConnectionProblems(
         return all.OfType<Problem>();
     }
 
-    private static Problem? OfThrottle(RemotePeer peer) => peer.ThrottleProblem is { } text ? Problem.Warning(NodeProblemKind.UdpLimited, text) : null;
+    private static Problem? OfThrottle(RemotePeer peer) =>
+        peer.ThrottleProblem is { } text ? Problem.Warning(NodeProblemKind.UdpLimited, text) : null;
 
     private static NodeNames? Names(IEnumerable<RemotePeerStatus> nodes) => NodeNames.Of(nodes.Select(node => node.Address));
 
@@ -30,7 +34,11 @@ internal sealed class ConnectionProblems(
         if (cluster?.JoinProblem is { } cause)
             return Problem.Fatal(NodeProblemKind.NotJoined, $"This node hasn't joined the cluster: {cause}.");
         if (ClosedPort() is { } port)
-            return local.AllowsTcp ? null : Problem.Fatal(NodeProblemKind.PortClosed, $"This node can't exchange messages. {port}");
+        {
+            return local.AllowsTcp
+                ? null
+                : Problem.Fatal(NodeProblemKind.PortClosed, $"This node can't exchange messages. {port}");
+        }
         if (protocols.Problem is not { } mismatch || statuses.Of(peers).Any(peer => peer.Path != RemotePath.None))
             return null;
 
@@ -50,7 +58,8 @@ internal sealed class ConnectionProblems(
             return [Problem.Warning(NodeProblemKind.PortClosed, $"Messages use TCP. {port}")];
         return known.Where(peer => peer.Path == RemotePath.Tcp && WantsUdp)
             .GroupBy(peer => peers.Find(peer.Address)?.Snapshot.Link?.OnlyProbesPass == true)
-            .Select(alike => Problem.Warning(NodeProblemKind.UsesTcp, ReasonText.OfTcp(Names(alike)!, onlyProbesPass: alike.Key)));
+            .Select(
+                alike => Problem.Warning(NodeProblemKind.UsesTcp, ReasonText.OfTcp(Names(alike)!, onlyProbesPass: alike.Key)));
     }
 
     // Never fatal: this node works, and a load balancer must not remove all nodes because one has failed.
@@ -59,7 +68,8 @@ internal sealed class ConnectionProblems(
         if (Names(known.Where(peer => peer.State == RemotePeerState.Busy)) is { } busy)
             yield return Problem.Warning(NodeProblemKind.NodeBusy, ReasonText.OfBusy(busy));
         var awaited = nodes.Where(IsAwaited).Select(peer => peer.Address).ToHashSet();
-        var unreachable = (cluster?.Members ?? []).Where(member => member.IsUnreachable).Select(member => member.Address).ToHashSet();
+        var unreachable =
+            (cluster?.Members ?? []).Where(member => member.IsUnreachable).Select(member => member.Address).ToHashSet();
         List<RemotePeerStatus> missing = [];
         foreach (var peer in known)
         {
@@ -84,7 +94,8 @@ internal sealed class ConnectionProblems(
             yield return Missing($"Akka regards {others} as unreachable.", isBad: true);
     }
 
-    private static Problem Missing(string text, bool isBad) => new(NodeProblemKind.NodeMissing, text, isBad, ProblemHealth.Degraded);
+    private static Problem Missing(string text, bool isBad) =>
+        new(NodeProblemKind.NodeMissing, text, isBad, ProblemHealth.Degraded);
 
     // Akka still sends some messages to nodes that have just left.
     private bool IsAwaited(RemotePeer peer) => peer.IsMissing
@@ -94,7 +105,8 @@ internal sealed class ConnectionProblems(
     // Messages wait through a short silence. A cluster also calls seed nodes that don't run, and members on their way out.
     private bool DoesHarm(Address node) => cluster is null
         ? local.Services.Reports.Discarded.HasGivenUp
-        : cluster.Members.Any(member => member.Address.Equals(node) && member is { IsUnreachable: true, IsExiting: false, IsDown: false });
+        : cluster.Members.Any(
+            member => member.Address.Equals(node) && member is { IsUnreachable: true, IsExiting: false, IsDown: false });
 
     private string? RefusalOf(Address node, bool isMissing)
     {

@@ -175,8 +175,8 @@ internal sealed class NodeWiring
     }
 
     /// <summary>
-    /// Lets other threads than the starting one wait for the end of <see cref="Open"/>, which itself waits for no actor. Akka's own
-    /// remoting reads messages before, and needs references to their senders.
+    /// Lets other threads than the starting one wait for the end of <see cref="Open"/>, which itself waits for no actor. Akka's
+    /// own remoting reads messages before, and needs references to their senders.
     /// </summary>
     public RemoteRefs RefsWhenOpen()
     {

@@ -26,7 +26,9 @@ internal sealed class PeerStatuses(
         { IsConnected: false, Link.Waits: { HasTriedSecondPath: false, Unavailable.Reason: UnavailableReason.Refused } };
     }
 
-    /// <summary>Clients may share an address, and a restarted one has that of its last process. One that answers stands for all.</summary>
+    /// <summary>
+    /// Clients may share an address, and a restarted one has that of its last process. One that answers stands for all.
+    /// </summary>
     public RemotePeerStatus[] Of(IEnumerable<RemotePeer> some) =>
     [
         .. some.Where(peer => !IsBypassed(peer))

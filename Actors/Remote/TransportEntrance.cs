@@ -7,9 +7,12 @@ using ActorUdp.Security;
 
 namespace ActorUdp.Remote;
 
-/// <summary>What the transport calls: it reads the node's settings here, and passes its links and received messages. Thread-safe.</summary>
+/// <summary>
+/// What the transport calls: it reads the node's settings here, and passes its links and received messages. Thread-safe.
+/// </summary>
 internal sealed class TransportEntrance(
-    LocalNode local, RemotePeers peers, LinkFactory links, MessageReceiver receiver, MessageEncoder encoder, Quarantines quarantines,
+    LocalNode local, RemotePeers peers, LinkFactory links, MessageReceiver receiver,
+    MessageEncoder encoder, Quarantines quarantines,
     DepartedNodes departed, ILiveness liveness, ClusterFeatures? cluster, ConnectionProblems connections) : IRemotingEntrance
 {
     public TransportTls? Tls => local.Tls;
@@ -39,7 +42,8 @@ internal sealed class TransportEntrance(
     public bool HasUnknownPort =>
         local.Config.GetConfig(Section) is var akka && akka.GetInt("port") == 0 && akka.GetInt("public-port") > 0;
 
-    public IEnumerable<PeerAddress> AkkaRemotePeers => peers.Where(peer => peer.Snapshot.UsesAkkaRemote).Select(peer => peer.Name);
+    public IEnumerable<PeerAddress> AkkaRemotePeers =>
+        peers.Where(peer => peer.Snapshot.UsesAkkaRemote).Select(peer => peer.Name);
 
     public int BusyPeers => liveness.CountBusy();
 

@@ -25,9 +25,10 @@ public sealed record Release(string Version, string Commit)
     /// <summary>The folder with its packages.</summary>
     public string Packages => Path.Combine(Folder, "packages");
 
-    private static string Cache => Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is [_, ..] chosen ? Path.GetFullPath(chosen)
-        : OperatingSystem.IsWindows() ? Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData)
-        : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
+    private static string Cache =>
+        Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is [_, ..] chosen ? Path.GetFullPath(chosen)
+            : OperatingSystem.IsWindows() ? Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData)
+            : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
 
     /// <summary>Creates <see cref="Source"/> and <see cref="Packages"/>, unless they exist.</summary>
     /// <param name="onBuild">Called before a build, which takes a minute or two.</param>

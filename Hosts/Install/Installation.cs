@@ -92,8 +92,11 @@ internal sealed partial class Installation(UserProject project, TextWriter outpu
 
         // The usual .gitignore of .NET has *.nupkg.
         File.WriteAllText(Path.Combine(feed, ".gitignore"), "!*.nupkg\n");
-        foreach (var old in Directory.GetFiles(feed, $"{Source}*.nupkg").Where(file => !files.ContainsValue(Path.GetFileName(file))))
+        foreach (var old in Directory.GetFiles(feed, $"{Source}*.nupkg").Where(file =>
+            !files.ContainsValue(Path.GetFileName(file))))
+        {
             File.Delete(old);
+        }
         string[] paths = [.. changed.Select(file => file.Path), .. added is [] ? added : [feed]];
         output.WriteLine(
             $"{Path.GetFileName(project.File)} has ActorUdp {version}.{(paths is [] ? "" : " Commit these changes:")}");

@@ -12,7 +12,8 @@ const string Description =
 var project = new Argument<string>("PROJECT") { Description = "A project file, or a folder with one." };
 var packages = new Argument<string[]>("PACKAGE")
 {
-    Description = "Further packages. The main one is ActorUdp.Hosting, or ActorUdp.Remote if the project has Akka without Hosting.",
+    Description =
+        "Further packages. The main one is ActorUdp.Hosting, or ActorUdp.Remote if the project has Akka without Hosting.",
     Arity = ArgumentArity.ZeroOrMore,
 };
 var from = new Option<DirectoryInfo>("--from")

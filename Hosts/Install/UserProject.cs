@@ -80,6 +80,7 @@ internal sealed record UserProject(string File, string? Versions, string[] Packa
             [] =>
                 throw new InstallException($"{folder} has no project. Create one first, for example with `dotnet new console`."),
             var several => throw new InstallException(
-                $"{folder} has several projects. Name the one that starts the actor system:\n  {string.Join("\n  ", several.Order())}"),
+                $"{folder} has several projects. "
+                    + $"Name the one that starts the actor system:\n  {string.Join("\n  ", several.Order())}"),
         };
 }

@@ -13,7 +13,8 @@ internal static class JudgeCommand
 
     private static readonly Option<string> _cell = new("--cell")
     {
-        Description = "Runs one cell with one seed, and prints both stories. It judges nothing. Example: accounts/rebalance,crash+tcp.",
+        Description =
+            "Runs one cell with one seed, and prints both stories. It judges nothing. Example: accounts/rebalance,crash+tcp.",
         HelpName = "CELL",
     };
 
@@ -23,22 +24,29 @@ internal static class JudgeCommand
         HelpName = "PATTERN",
     };
 
-    private static readonly Option<string> _family = new Option<string>("--events") { Description = "The events of random cells." }
-        .AcceptOnlyFromAmong([.. Event.Families.Keys]);
+    private static readonly Option<string> _family =
+        new Option<string>("--events") { Description = "The events of random cells." }
+            .AcceptOnlyFromAmong([.. Event.Families.Keys]);
 
     private static readonly Option<string> _choice = new Option<string>("--choice")
     {
         Description = "Runs the table of a setting that is off by default, instead of that of the defaults.",
     }.AcceptOnlyFromAmong([.. Circumstance.Choices.Select(choice => choice.Name)]);
 
-    private static readonly Option<int?> _random = Number("--random", $"Runs only so many random cells. The whole table has {UsualRandomCells}.", 1);
-    private static readonly Option<int?> _seed = Number("--seed", "The seed of --cell, or of the first random cell. Default: 1.", 0);
-    private static readonly Option<int?> _jobs = Number("--jobs", "The number of processes. Default: the number of processors.", 1);
+    private static readonly Option<int?> _random =
+        Number("--random", $"Runs only so many random cells. The whole table has {UsualRandomCells}.", 1);
+    private static readonly Option<int?> _seed =
+        Number("--seed", "The seed of --cell, or of the first random cell. Default: 1.", 0);
+    private static readonly Option<int?> _jobs =
+        Number("--jobs", "The number of processes. Default: the number of processors.", 1);
     private static readonly Option<bool> _quick = Flag("--quick", "Runs only a cell for each fault that was ever found.");
     private static readonly Option<bool> _log = Flag("--log", "With --cell, also prints the nodes' logs.");
-    private static readonly Option<bool> _update = Flag("--update", "Writes the figures into the committed table, instead of comparing.");
-    private static readonly Option<bool> _reuse = Flag("--reuse-akka", "Takes the figures of Akka alone from earlier calls, if there are any.");
-    private static readonly Option<bool> _calibrate = Flag("--calibrate", "Judges Akka alone against itself, and prints the tolerances.");
+    private static readonly Option<bool> _update =
+        Flag("--update", "Writes the figures into the committed table, instead of comparing.");
+    private static readonly Option<bool> _reuse =
+        Flag("--reuse-akka", "Takes the figures of Akka alone from earlier calls, if there are any.");
+    private static readonly Option<bool> _calibrate =
+        Flag("--calibrate", "Judges Akka alone against itself, and prints the tolerances.");
 
     public static async Task<int> RunAsync(string[] args)
     {
@@ -53,7 +61,8 @@ internal static class JudgeCommand
         var parsed = new Command("actorudp") { parity, new System.CommandLine.Help.HelpOption() }.Parse(args);
         try
         {
-            var code = await parsed.InvokeAsync(new() { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
+            var code = await parsed.InvokeAsync(
+                new() { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
             return parsed.Errors.Count > 0 ? ExitCode.Usage : code;
         }
         catch (FormatException e)
@@ -75,7 +84,8 @@ internal static class JudgeCommand
         async Task<Figures> TellSideAsync(string name, bool isAkkaAlone)
         {
             Console.WriteLine($"== {name}, seed {seed}");
-            var (figures, story) = await new Run(cell, seed, isAkkaAlone).PerformAsync(parsed.GetValue(_log) ? Console.WriteLine : null);
+            var (figures, story) = await new Run(cell, seed, isAkkaAlone)
+                .PerformAsync(parsed.GetValue(_log) ? Console.WriteLine : null);
             Console.WriteLine($"{story}\n");
             return figures;
         }
@@ -102,8 +112,9 @@ internal static class JudgeCommand
             TrustsTable = parsed.GetValue(_quick),
         };
         var report = new Report(runner, known, jobs);
-        Console.WriteLine($"Each figure is {(isCalibration ? "Akka alone with other seeds" : "ActorUdp")}/Akka alone over simulated TCP. "
-            + "Outcomes that are 0 on both sides are left out.");
+        Console.WriteLine(
+            $"Each figure is {(isCalibration ? "Akka alone with other seeds" : "ActorUdp")}/Akka alone over simulated TCP. "
+                + "Outcomes that are 0 on both sides are left out.");
         await report.JudgeAsync(cells.Select(cell => (cell, cell.FirstSeed)), CellRunner.UsualSeeds);
         report.JudgeColumns();
         if (isUpdate)
@@ -111,14 +122,16 @@ internal static class JudgeCommand
 
         var isWholeTable = choice is null && !isCalibration && cells.Length == table.Cells.Count();
         var events = parsed.GetValue(_family) is { } family ? Event.Families[family] : Event.All;
-        var seeds = Enumerable.Range(parsed.GetValue(_seed) ?? 1, parsed.GetValue(_random) ?? (isWholeTable ? UsualRandomCells : 0));
+        var seeds = Enumerable.Range(
+            parsed.GetValue(_seed) ?? 1, parsed.GetValue(_random) ?? (isWholeTable ? UsualRandomCells : 0));
         await report.JudgeAsync(seeds.Select(seed => (Cell.Draw(seed, events).With(choice), seed)), fewestSeeds: 1);
         if (isCalibration)
             report.PrintTolerances();
         return report.Conclude();
     }
 
-    private static Circumstance? ChoiceOf(ParseResult parsed) => Array.Find(Circumstance.Choices, one => one.Name == parsed.GetValue(_choice));
+    private static Circumstance? ChoiceOf(ParseResult parsed) =>
+        Array.Find(Circumstance.Choices, one => one.Name == parsed.GetValue(_choice));
 
     private static Cell[] CellsOf(ParseResult parsed, Table table)
     {

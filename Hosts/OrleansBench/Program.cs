@@ -26,7 +26,10 @@ await new ProcessCommands()
     .On("expect", Timetable.ExpectAsync)
     .On("pace", PaceAsync)
     .On("pace-requests", command => Timetable.AskAsync(command, number => AskEntityAsync(number % entities.Length)))
-    .On("end", command => OrderNumber.Problem is { } problem ? throw new InvalidDataException(problem) : (JsonObject)JsonSerializer.SerializeToNode(ProcessUse.Now(null) - begun)!)
+    .On("end", command =>
+        OrderNumber.Problem is { } problem
+            ? throw new InvalidDataException(problem)
+            : (JsonObject)JsonSerializer.SerializeToNode(ProcessUse.Now(null) - begun)!)
     .RunAsync();
 await StopAsync();
 
@@ -49,7 +52,8 @@ Task AskEntityAsync(int entity)
 Task<JsonObject> PingPongAsync(JsonObject command)
 {
     var factory = host!.Services.GetRequiredService<IGrainFactory>();
-    IOrderGrain[] grains = [.. Enumerable.Range(0, (int)command["clients"]!).Select(client => factory.GetGrain<IOrderGrain>(client))];
+    IOrderGrain[] grains =
+        [.. Enumerable.Range(0, (int)command["clients"]!).Select(client => factory.GetGrain<IOrderGrain>(client))];
     var order = Order.Create(OrderNumber.Of(0));
     var text = (string)command["text"]!;
     return new Questions(command).AskAsync(

@@ -2,7 +2,9 @@ using ActorUdp.Cli.Console;
 
 namespace ActorUdp.Platforms;
 
-/// <summary>Checks that the command's output notices when its reader has gone. Otherwise, it would confirm lines that nobody gets.</summary>
+/// <summary>
+/// Checks that the command's output notices when its reader has gone. Otherwise, it would confirm lines that nobody gets.
+/// </summary>
 internal static class ClosedPipe
 {
     // Much more than a pipe holds.

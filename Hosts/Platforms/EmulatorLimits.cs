@@ -8,7 +8,10 @@ internal static class EmulatorLimits
         ("win-x64", "Wine loses an ICMP error if no receive waits for it",
             ["A_closed_port_is_reported", "gets_errors_without_exceptions", "after_its_peer_was_down_for_long"]),
         ("win-x64", "Wine can't create the ECDSA keys of certificates",
-            [".Certificate", ".OneContentPerNumber", ".PeerRules", ".PemFile", "TlsConnection", ".TlsExchange", ".UnchangedFiles"]),
+            [
+                ".Certificate", ".OneContentPerNumber", ".PeerRules", ".PemFile",
+                "TlsConnection", ".TlsExchange", ".UnchangedFiles",
+            ]),
         ("linux-arm64", "qemu doesn't pass the option SO_RXQ_OVFL on", ["Dropped_datagrams_are_reported"]),
     ];
 

@@ -26,7 +26,9 @@ internal static class SpecRunner
         xunit.GetDiscoverer(Reflector.Wrap(assembly)).Find(includeSourceInformation: false, results, options);
         results.Completed.Wait();
         var names = filters is [] ? _namespaces : filters;
-        if (Array.Find(names, name => !results.Found.Exists(spec => spec.DisplayName.Contains(name, StringComparison.Ordinal))) is { } unknown)
+        if (Array.Find(
+            names,
+            name => !results.Found.Exists(spec => spec.DisplayName.Contains(name, StringComparison.Ordinal))) is { } unknown)
         {
             Console.WriteLine($"{platform}: no spec has '{unknown}' in its name");
             return 1;

@@ -23,7 +23,9 @@ internal sealed class Recipient(ArrivalTally arrivals, int grant) : IActor
     }
 }
 
-/// <summary>Sends messages one way as fast as the recipients allow. They have no sender, which is fastest in Proto.Actor.</summary>
+/// <summary>
+/// Sends messages one way as fast as the recipients allow. They have no sender, which is fastest in Proto.Actor.
+/// </summary>
 internal sealed class Teller(PID[] targets, OneWayRun run) : IActor
 {
     private readonly StringValue _more = ProtobufMessages.Text(isLast: false);

@@ -44,14 +44,16 @@ JsonObject Listen(JsonObject command)
 {
     var (counted, grant) = (arrivals = new ArrivalTally(), Option(command, "Grant"));
     var props = Props.FromProducer(() => new Recipient(counted, grant));
-    spawned.AddRange(Enumerable.Range(0, Option(command, "Recipients")).Select(number => root.SpawnNamed(props, $"actor{number}")));
+    spawned.AddRange(
+        Enumerable.Range(0, Option(command, "Recipients")).Select(number => root.SpawnNamed(props, $"actor{number}")));
     return new JsonObject { ["address"] = system.Address };
 }
 
 async Task ConnectAsync(JsonObject command)
 {
     var address = (string)command["address"]!;
-    targets = [.. Enumerable.Range(0, Option(command, "Recipients")).Select(number => PID.FromAddress(address, $"actor{number}"))];
+    targets =
+        [.. Enumerable.Range(0, Option(command, "Recipients")).Select(number => PID.FromAddress(address, $"actor{number}"))];
     var run = new OneWayRun(Option(command, "MaximumUncounted"), Option(command, "Grant"), targets.Length, BetweenLooks);
     spawned.Add(teller = root.Spawn(Props.FromProducer(() => new Teller(targets, run))));
     await root.RequestAsync<PID>(targets[0], teller, ProtobufMessages.Timeout);

@@ -27,9 +27,13 @@ internal static class ListOption
             HelpName = helpName,
             CustomParser = result =>
             {
-                var texts = result.Tokens[0].Value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-                foreach (var text in texts.Where(text => !all.Any(item => nameOf(item) == text) && (text != "none" || !canBeNone)))
+                var texts = result.Tokens[0].Value.Split(
+                    ',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+                foreach (var text in texts.Where(
+                    text => !all.Any(item => nameOf(item) == text) && (text != "none" || !canBeNone)))
+                {
                     result.AddError($"invalid value '{text}' for {name}; write one or more of {names}");
+                }
                 return [.. texts.SelectMany(text => all.Where(item => nameOf(item) == text)).Distinct()];
             },
         };

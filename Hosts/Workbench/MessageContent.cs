@@ -9,7 +9,8 @@ internal static class MessageContent
     public const string Json = "json";
     public const string Random = "random";
 
-    private static readonly string[] _cities = ["London", "Paris", "New York", "Tokyo", "São Paulo", "Nairobi", "Sydney", "Toronto"];
+    private static readonly string[] _cities =
+        ["London", "Paris", "New York", "Tokyo", "São Paulo", "Nairobi", "Sydney", "Toronto"];
     private static readonly string[] _states = ["created", "paid", "packed", "shipped", "delivered", "returned"];
 
     public static Option<string?> Option(string defaultText) => ListOption.OneOf(

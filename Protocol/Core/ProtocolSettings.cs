@@ -113,7 +113,9 @@ public record ProtocolSettings
     /// <summary>The maximum congestion window. Also limits the memory for sent packets.</summary>
     internal int MaximumCongestionWindow { get; init; } = 16 << 20;
 
-    /// <summary>The receive buffer that this machine grants to a socket. Peers that send no budget probably have the same.</summary>
+    /// <summary>
+    /// The receive buffer that this machine grants to a socket. Peers that send no budget probably have the same.
+    /// </summary>
     internal long GrantedReceiveBuffer { get; init; } = long.MaxValue;
 
     /// <summary>The budget that all connections with these settings share. Null: only their own limits apply.</summary>

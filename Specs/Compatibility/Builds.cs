@@ -103,7 +103,8 @@ internal static class Builds
         BuiltFolder.Clear(packages);
         await RunAsync(Script, "pack", packages);
         const string Prefix = "ActorUdp.Remote.";
-        var version = Path.GetFileNameWithoutExtension(Directory.GetFiles(packages, $"{Prefix}*.nupkg").Single())[Prefix.Length..];
+        var version = Path.GetFileNameWithoutExtension(
+            Directory.GetFiles(packages, $"{Prefix}*.nupkg").Single())[Prefix.Length..];
 
         // Each build of packages has its own version. Only the last one is kept.
         var folder = Path.Combine(_artifacts, "today", version);
@@ -130,11 +131,15 @@ internal static class Builds
                     Directory.Delete(other, recursive: true);
             }
             await RunAsync(
-                "dotnet", "build", _program, "-c", "Release", "-nologo", "-v", "quiet", "-p:RunAnalyzers=false", "-p:NuGetAudit=false",
+                "dotnet", "build", _program, "-c", "Release", "-nologo", "-v", "quiet",
+                "-p:RunAnalyzers=false", "-p:NuGetAudit=false",
                 $"-p:ActorUdpVersion={version}", $"-p:ActorUdpPackages={packages}", $"-p:ArtifactsPath={program}",
                 $"-p:OnlyStores={onlyStores}");
             if (OperatingSystem.IsLinux() && !onlyStores)
-                await RunAsync(Path.Combine(Readme.Repository, "Specs", "precompile"), Path.GetDirectoryName(_artifacts)!, binaries);
+            {
+                await RunAsync(
+                    Path.Combine(Readme.Repository, "Specs", "precompile"), Path.GetDirectoryName(_artifacts)!, binaries);
+            }
         });
         Directory.SetLastWriteTimeUtc(program, DateTime.UtcNow);
         var framework = Directory.GetDirectories(Path.Combine(command, "tools")).Single();
@@ -150,6 +155,7 @@ internal static class Builds
             Path.Combine(Readme.Repository, "Hosts", "Directory.Build.props"),
             Path.Combine(Readme.Repository, "Specs", "Support", "Ports.cs"),
         ];
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(files.Select(File.ReadAllText)))), 0, 8);
+        return Convert.ToHexStringLower(
+            SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(files.Select(File.ReadAllText)))), 0, 8);
     }
 }

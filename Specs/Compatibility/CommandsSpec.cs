@@ -29,14 +29,16 @@ public partial class CommandsSpec
 
         // Verbs of the repository's script.
         var script = await File.ReadAllTextAsync(Path.Combine(build.Source, "actorudp"));
-        words.AddRange(ScriptVerbs().Match(script).Value.Split('\n').Where(line => line.StartsWith("  ", StringComparison.Ordinal) && line[2] != ' ')
+        words.AddRange(ScriptVerbs().Match(script).Value.Split('\n').Where(
+            line => line.StartsWith("  ", StringComparison.Ordinal) && line[2] != ' ')
             .SelectMany(line => line[2..].Split("  ")[0].Split(", ")).Select(verb => $"./actorudp {verb}"));
         return words;
     }
 
     /// <summary>The lines of a section of the help.</summary>
     private static IEnumerable<string> Section(string help, string title) =>
-        help.Split('\n').SkipWhile(line => line.Trim() != $"{title}:").Skip(1).TakeWhile(line => line.StartsWith("  ", StringComparison.Ordinal))
+        help.Split('\n').SkipWhile(line => line.Trim() != $"{title}:").Skip(1).TakeWhile(line =>
+            line.StartsWith("  ", StringComparison.Ordinal))
             .Where(line => line[2] != ' ').Select(line => line.Trim());
 
     /// <summary>The names of an option, each with each of its allowed values.</summary>

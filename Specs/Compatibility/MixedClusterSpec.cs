@@ -49,7 +49,8 @@ public class MixedClusterSpec
             new("TCP", Compresses: true, Traces: false, ReleaseIsFirst: false, HasSecret: true),
         ];
         return Task.WhenAll(
-            UseEachOtherAsync("start cluster", _clusterTopics, both), UseEachOtherAsync("start transport", _transportTopics, both));
+            UseEachOtherAsync("start cluster", _clusterTopics, both),
+            UseEachOtherAsync("start transport", _transportTopics, both));
     }
 
     private static Options[] Of(string network) => [.. _options.Where(options => options.Network == network)];
@@ -116,7 +117,8 @@ public class MixedClusterSpec
                 }
                 catch (NodeException e)
                 {
-                    problems.Enqueue($"{process.Version} doesn't understand the other version over {description}: streams: {e.Message}");
+                    problems.Enqueue(
+                        $"{process.Version} doesn't understand the other version over {description}: streams: {e.Message}");
                 }
             }
 

@@ -18,6 +18,8 @@ public class NamesSpec
         var output = await Builds.RunAsync("dotnet", Path.Combine(build.Program, Build.ProgramName), "names");
         var alerts = Path.Combine(build.Source, "Hosts", "Samples", "Monitoring", "alerts.yml");
         return output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-            .Concat(File.ReadAllLines(alerts).Where(line => line.Contains("- alert:", StringComparison.Ordinal)).Select(line => line.Trim()));
+            .Concat(
+                File.ReadAllLines(alerts).Where(line => line.Contains("- alert:", StringComparison.Ordinal)).Select(line =>
+                    line.Trim()));
     }
 }

@@ -5,8 +5,8 @@ using ActorUdp.Cli.Processes;
 namespace ActorUdp.Specs.Compatibility;
 
 /// <summary>
-/// A process that runs any number of nodes of one version (Program/Nodes.cs). It ends when its stdin does, and so with the process of
-/// the specs.
+/// A process that runs any number of nodes of one version (Program/Nodes.cs). It ends when its stdin does, and so with the
+/// process of the specs.
 /// </summary>
 internal sealed class NodesProcess(Build build)
     : NodeProcess($"the nodes of {build.Version}", Dotnet(Path.Combine(build.Program, Build.ProgramName), "nodes"), isText: true)

@@ -49,6 +49,7 @@ public sealed class RefusalSpec : IDisposable
 
         (var exitCode, var output) = await Builds.TryRunAsync("dotnet", [dialer.Command, "ping", address, "-c", "1", .. options]);
 
-        Assert.True(exitCode != 0 && output.Contains(Step, StringComparison.Ordinal), $"{dialer} pings {listener.Name}:\n{output}");
+        Assert.True(
+            exitCode != 0 && output.Contains(Step, StringComparison.Ordinal), $"{dialer} pings {listener.Name}:\n{output}");
     }
 }

@@ -16,8 +16,8 @@ public sealed class RollingUpgradeSpec : IDisposable
     public void Dispose() => _folder.Dispose();
 
     /// <summary>
-    /// Akka loses messages to entities that move, with every transport, so these are repeated until they are answered. Of the messages to
-    /// ordinary actors, each must arrive once and in order, also the last ones of a node that shuts down.
+    /// Akka loses messages to entities that move, with every transport, so these are repeated until they are answered. Of the
+    /// messages to ordinary actors, each must arrive once and in order, also the last ones of a node that shuts down.
     /// </summary>
     /// <param name="path">The path that messages must take; null: the nodes choose it during long transfers.</param>
     /// <param name="network">What all nodes get: a word of <c>NodeOptions</c>. With "tcp", no datagram reaches a node.</param>
@@ -46,7 +46,8 @@ public sealed class RollingUpgradeSpec : IDisposable
 
             // They stay. Each sends messages to all others.
             var clients = await Task.WhenAll(new[] { release, today }.Select(
-                process => StartAsync(process, $"client of {process.Version}", [.. options, "client", $"seed={nodes[0].Address}"])));
+                process =>
+                    StartAsync(process, $"client of {process.Version}", [.. options, "client", $"seed={nodes[0].Address}"])));
             await Task.WhenAll(clients.SelectMany(from => Except(clients, from).Select(to => AddTargetAsync(from, to))));
             await Task.WhenAll(clients.Select(client => client.DoAsync("start load")));
             await Task.WhenAll(nodes.Select(node => ConnectAsync(node, clients)));
@@ -97,7 +98,8 @@ public sealed class RollingUpgradeSpec : IDisposable
     private static async Task<Member> StartAsync(NodesProcess process, string name, params string[] options) =>
         new(process, name, await process.DoAsync("start cluster", name, options));
 
-    private static Task ConnectAsync(Member node, Member[] clients) => Task.WhenAll(clients.Select(client => ConnectAsync(node, client)));
+    private static Task ConnectAsync(Member node, Member[] clients) =>
+        Task.WhenAll(clients.Select(client => ConnectAsync(node, client)));
 
     private static Task ConnectAsync(Member node, Member client) =>
         Task.WhenAll(AddTargetAsync(node, client), AddTargetAsync(client, node));
@@ -119,7 +121,8 @@ public sealed class RollingUpgradeSpec : IDisposable
     }
 
     private static IEnumerable<string> LastLogLines(Member of, Member about) => of.Process.Text.Split('\n')
-        .Where(line => !line.StartsWith("[\"", StringComparison.Ordinal) && line.Contains(about.Address, StringComparison.Ordinal))
+        .Where(
+            line => !line.StartsWith("[\"", StringComparison.Ordinal) && line.Contains(about.Address, StringComparison.Ordinal))
         .TakeLast(10)
         .Select(line => $"{of.Process.Version}: {line}");
 

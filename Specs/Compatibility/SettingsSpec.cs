@@ -6,9 +6,13 @@ namespace ActorUdp.Specs.Compatibility;
 public partial class SettingsSpec
 {
     private static readonly string[] _units =
-        "ns us micros ms millis milliseconds s second seconds m minutes h hours d days B bytes b kB MB GB K k KiB M m MiB G g GiB T TiB".Split(' ');
+    [
+        .. "ns us micros ms millis milliseconds s second seconds m minutes h hours d days".Split(' '),
+        .. "B bytes b kB MB GB K k KiB M m MiB G g GiB T TiB".Split(' '),
+    ];
 
-    private static readonly string[] _numbers = ["0", "1", "2", "4", "10", "64", "100", "250", "1000", "1200", "30000", "100000", "0.01", "0.5", "1.5"];
+    private static readonly string[] _numbers =
+        ["0", "1", "2", "4", "10", "64", "100", "250", "1000", "1200", "30000", "100000", "0.01", "0.5", "1.5"];
 
     [Fact]
     public async Task Settings_of_the_last_release_mean_the_same()
@@ -59,7 +63,8 @@ public partial class SettingsSpec
             else if (line.Split(" = ", 2) is [var name, var standard])
             {
                 var key = string.Join('.', path.Skip(1).Append(name));
-                var quantities = _units.SelectMany(unit => new[] { $"1 {unit}", $"2.5 {unit}", $"200 {unit}" }).Append("00:00:02");
+                var quantities =
+                    _units.SelectMany(unit => new[] { $"1 {unit}", $"2.5 {unit}", $"200 {unit}" }).Append("00:00:02");
                 foreach (var value in words.Concat(_numbers).Concat(quantities).Append(standard).Distinct())
                     yield return $"{key} = {value}";
                 words.Clear();

@@ -94,7 +94,8 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
                 """);
         }
         await network.Until(
-            () => network["a"].Udp.Core.Services.Remoting!.Members.Count(member => member is { Status: "Up", Failover: "ready" }) == 5,
+            () => network["a"].Udp.Core.Services.Remoting!.Members.Count(member => member is { Status: "Up", Failover: "ready" })
+                == 5,
             TimeSpan.FromMinutes(1));
 
         // Until all members monitor each other.
@@ -113,7 +114,8 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
         await using var end = new Ending(network);
 
         // Akka's failure detector has no fixed time.
-        await network.Until(() => Akka.Cluster.Cluster.Get(network["a"].System).State.Unreachable.Count > 0, TimeSpan.FromMinutes(1));
+        await network.Until(
+            () => Akka.Cluster.Cluster.Get(network["a"].System).State.Unreachable.Count > 0, TimeSpan.FromMinutes(1));
 
         // An earlier snapshot may have the same summary.
         await page.Until("document.querySelector('#members .high') !== null");

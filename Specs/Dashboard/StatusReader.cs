@@ -39,7 +39,8 @@ internal sealed class StatusReader(HttpResponseMessage response) : IDisposable
     {
         while (true)
         {
-            var data = await Next(name) ?? throw new InvalidOperationException($"The stream has ended. Its last event was {Text}");
+            var data = await Next(name)
+                ?? throw new InvalidOperationException($"The stream has ended. Its last event was {Text}");
             if (condition(data))
                 return data;
         }
@@ -54,6 +55,7 @@ internal sealed class StatusReader(HttpResponseMessage response) : IDisposable
         var status = await Until("peers", status => Row(status) is { } row && condition(row));
         return Row(status)!;
 
-        JsonArray? Row(JsonNode status) => status["peers"]!.AsArray().Select(row => row!.AsArray()).FirstOrDefault(row => (string?)row[0] == address);
+        JsonArray? Row(JsonNode status) =>
+            status["peers"]!.AsArray().Select(row => row!.AsArray()).FirstOrDefault(row => (string?)row[0] == address);
     }
 }

@@ -95,7 +95,8 @@ public sealed class StatusSpec
         node.System.EventStream.Publish(new MessagesUndelivered(peer, 3, 100, UndeliveredReason.GaveUp));
         for (var i = 0; i < 1000; i++)
             node.System.EventStream.Publish(new MessageDropped(peer, MessageDropReason.UnknownRecipient, "nobody"));
-        JsonNode events = await page.Until("events", events => events.AsArray() is [{ } latest, ..] && (int)latest["count"]! == 1000);
+        JsonNode events = await page.Until(
+            "events", events => events.AsArray() is [{ } latest, ..] && (int)latest["count"]! == 1000);
         Assert.Equal(2, events.AsArray().Count);
         Assert.Equal(("10.0.0.7:9000", "3 messages undelivered (GaveUp)", "error"), Fields(events[1]!));
     }
@@ -107,7 +108,12 @@ public sealed class StatusSpec
         var events = new RecentEvents(system);
 
         for (var i = 0; i < RecentEvents.Capacity; i++)
-            events.Add(new MessageDropped(PeerAddress.Parse("10.0.0.7:9000"), MessageDropReason.UnknownType, i + new string('<', 60_000)), DateTime.UtcNow);
+        {
+            events.Add(
+                new MessageDropped(
+                    PeerAddress.Parse("10.0.0.7:9000"), MessageDropReason.UnknownType, i + new string('<', 60_000)),
+                DateTime.UtcNow);
+        }
 
         // Each of these characters takes six in JSON.
         Assert.InRange(events.Write().Length, 1, RecentEvents.Capacity * RecentEvents.MaximumText * 7);

@@ -15,7 +15,11 @@ internal sealed class WebNode : IAsyncDisposable
     {
         Server = server;
         System = system;
-        Client = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false }) { BaseAddress = new Uri(server.Urls.Single()), Timeout = _timeout };
+        Client = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false })
+        {
+            BaseAddress = new Uri(server.Urls.Single()),
+            Timeout = _timeout,
+        };
     }
 
     public WebApplication Server { get; }
@@ -78,8 +82,9 @@ internal sealed class WebNode : IAsyncDisposable
         await Task.WhenAll(_others.Append(System).Select(system => system.Terminate())).WaitAsync(_timeout);
     }
 
-    private static ActorSystem NewSystem(string name, string host) => ActorSystem.Create("spec", ConfigurationFactory.ParseString($$"""
-        akka { loglevel = OFF, stdout-loglevel = OFF }
-        actor-udp { hostname = "{{host}}", port = 0, node-name = "{{name}}" }
-        """));
+    private static ActorSystem NewSystem(string name, string host) =>
+        ActorSystem.Create("spec", ConfigurationFactory.ParseString($$"""
+            akka { loglevel = OFF, stdout-loglevel = OFF }
+            actor-udp { hostname = "{{host}}", port = 0, node-name = "{{name}}" }
+            """));
 }

@@ -12,17 +12,21 @@ using Newtonsoft.Json.Linq;
 
 namespace ActorUdp.Specs.FastMessages;
 
-/// <summary>Compares a received object with the one that was sent, by all fields. Collections are compared by type and items.</summary>
+/// <summary>
+/// Compares a received object with the one that was sent, by all fields. Collections are compared by type and items.
+/// </summary>
 internal sealed class Comparison
 {
     private const int MaximumDifferences = 4;
     private const int MaximumText = 100;
-    private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+    private const BindingFlags Declared =
+        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     // The order of their items depends on hash codes, which differ in each process.
     private static readonly HashSet<Type> _unordered =
     [
-        typeof(ImmutableDictionary<,>), typeof(ImmutableHashSet<>), typeof(FrozenDictionary<,>), typeof(FrozenSet<>), typeof(ConcurrentDictionary<,>),
+        typeof(ImmutableDictionary<,>), typeof(ImmutableHashSet<>),
+        typeof(FrozenDictionary<,>), typeof(FrozenSet<>), typeof(ConcurrentDictionary<,>),
         typeof(Hashtable),
     ];
 
@@ -91,10 +95,13 @@ internal sealed class Comparison
             Array.ForEach([.. Enumerable.Range(0, before?.Length ?? 0)], i => Compare($"{path}[{i}]", before![i], after![i]));
     }
 
-    /// <summary>Whether recipients can notice that two references lead to one object. Nobody changes an object without content.</summary>
+    /// <summary>
+    /// Whether recipients can notice that two references lead to one object. Nobody changes an object without content.
+    /// </summary>
     private static bool HasIdentity(object value) => value.GetType() is { IsValueType: false } type
         && !(value is ICollection { Count: 0 })
-        && !(value is IEnumerable && (IsHidden(type) || type.Namespace is "System.Collections.Immutable" or "Microsoft.FSharp.Collections"))
+        && !(value is IEnumerable
+            && (IsHidden(type) || type.Namespace is "System.Collections.Immutable" or "Microsoft.FSharp.Collections"))
         && LevelsOf(type).Any(level => level.GetFields(Declared).Length > 0);
 
     /// <summary>Whether the objects have already been compared. Then both must have occurred at the same place.</summary>
@@ -143,13 +150,16 @@ internal sealed class Comparison
         _ => value.ToString() == value.GetType().ToString() ? null : value.ToString(),
     };
 
-    /// <summary>Returns null for structs without a collection, such as the default value of <see cref="ImmutableArray{T}"/>.</summary>
+    /// <summary>
+    /// Returns null for structs without a collection, such as the default value of <see cref="ImmutableArray{T}"/>.
+    /// </summary>
     private static object?[]? ItemsOf(object collection)
     {
         try
         {
             object?[] items = [.. ((IEnumerable)collection).Cast<object?>()];
-            return LevelsOf(collection.GetType()).Any(level => _unordered.Contains(level.IsGenericType ? level.GetGenericTypeDefinition() : level))
+            return LevelsOf(collection.GetType()).Any(level =>
+                _unordered.Contains(level.IsGenericType ? level.GetGenericTypeDefinition() : level))
                 ? [.. items.OrderBy(item => item?.ToString(), StringComparer.Ordinal)]
                 : items;
         }
@@ -161,11 +171,14 @@ internal sealed class Comparison
 
     /// <summary>Returns the size of each dimension if there are several.</summary>
     private static string? SizeOf(object collection) =>
-        collection is Array { Rank: > 1 } array ? string.Join(" × ", Enumerable.Range(0, array.Rank).Select(array.GetLength)) : null;
+        collection is Array { Rank: > 1 } array
+            ? string.Join(" × ", Enumerable.Range(0, array.Rank).Select(array.GetLength))
+            : null;
 
     /// <summary>Describes the comparer of a set or dictionary, if recipients can notice it.</summary>
     private static object? ComparerOf(object collection) =>
-        (collection.GetType().GetProperty("Comparer") ?? collection.GetType().GetProperty("KeyComparer"))?.GetValue(collection) switch
+        (collection.GetType().GetProperty("Comparer") ?? collection.GetType().GetProperty("KeyComparer"))
+            ?.GetValue(collection) switch
         {
             IEqualityComparer<string> comparer => comparer.Equals("a", "A") ? "a = A" : "a ≠ A",
 
@@ -183,13 +196,15 @@ internal sealed class Comparison
 
     /// <summary>Nobody can depend on types that the compiler or .NET has chosen, such as that of a query.</summary>
     private static bool IsSameType(object sent, object received) => sent is IEnumerable && IsHidden(sent.GetType())
-        ? received is IEnumerable && LevelsOf(sent.GetType()).FirstOrDefault(level => !IsHidden(level), typeof(object)).IsInstanceOfType(received)
+        ? received is IEnumerable
+            && LevelsOf(sent.GetType()).FirstOrDefault(level => !IsHidden(level), typeof(object)).IsInstanceOfType(received)
         : sent.GetType() == received.GetType();
 
     private static bool IsHidden(Type type) =>
         !type.IsVisible && (IsOfFramework(type) || type.IsDefined(typeof(CompilerGeneratedAttribute)));
 
-    private static bool IsOfFramework(Type type) => type.Namespace?.Split('.')[0] is nameof(System) or nameof(Microsoft) or nameof(Akka);
+    private static bool IsOfFramework(Type type) =>
+        type.Namespace?.Split('.')[0] is nameof(System) or nameof(Microsoft) or nameof(Akka);
 
     private static string Describe(object? value)
     {
@@ -199,7 +214,8 @@ internal sealed class Comparison
             string => $"\"{value}\"",
             DateTime time => $"{time:O} ({time.Kind})",
             DateOnly or TimeOnly or DateTimeOffset => $"{value:O} ({value.GetType().Name})",
-            IEnumerable => $"{NameOf(value.GetType())} [{string.Join(", ", ItemsOf(value)?.Take(5).Select(Describe) ?? ["default"])}]",
+            IEnumerable =>
+                $"{NameOf(value.GetType())} [{string.Join(", ", ItemsOf(value)?.Take(5).Select(Describe) ?? ["default"])}]",
             IFormattable number => $"{number.ToString(null, CultureInfo.InvariantCulture)} ({NameOf(value.GetType())})",
             _ => value.GetType().IsPrimitive || value is ITuple ? value.ToString()! : NameOf(value.GetType()),
         };

@@ -16,7 +16,11 @@ public sealed class ComparisonSpec
         [null, "", "sent null, received \"\""],
         [1.0m, 1.00m, "sent 1.0 (Decimal), received 1.00 (Decimal)"],
         [0.0, -0.0, "received -0"],
-        [_noon, DateTime.SpecifyKind(_noon, DateTimeKind.Unspecified), "(Utc), received 2026-07-01T12:00:00.0000000 (Unspecified)"],
+        [
+            _noon,
+            DateTime.SpecifyKind(_noon, DateTimeKind.Unspecified),
+            "(Utc), received 2026-07-01T12:00:00.0000000 (Unspecified)",
+        ],
         [new DateTimeOffset(_noon), new DateTimeOffset(_noon).ToOffset(TimeSpan.FromHours(2)), "+02:00"],
         [new Pair { Public = 1 }, new Pair(), "Public: sent 1"],
         [new Pair("a"), new Pair("b"), "_private: sent \"a\""],
@@ -50,7 +54,10 @@ public sealed class ComparisonSpec
         [new int[,] { { 1, 2 } }, new int[,] { { 1, 2 } }],
         [new Items { 1 }, new Items { 1 }],
         [new HashSet<string>(), new HashSet<string>(StringComparer.Ordinal)],
-        [new Dictionary<string, int> { ["a"] = 1, ["b"] = 2 }.ToFrozenDictionary(), new Dictionary<string, int> { ["b"] = 2, ["a"] = 1 }.ToFrozenDictionary()],
+        [
+            new Dictionary<string, int> { ["a"] = 1, ["b"] = 2 }.ToFrozenDictionary(),
+            new Dictionary<string, int> { ["b"] = 2, ["a"] = 1 }.ToFrozenDictionary(),
+        ],
         [Enumerable.Range(0, 5).Where(number => number > 2), new List<int> { 3, 4 }],
         [default(ImmutableArray<int>), default(ImmutableArray<int>)],
     ];
@@ -62,7 +69,8 @@ public sealed class ComparisonSpec
 
     [Theory]
     [MemberData(nameof(Equal), DisableDiscoveryEnumeration = true)]
-    public void Equal_objects_have_no_differences(object? sent, object? received) => Assert.Equal("", Comparison.Differences(sent, received));
+    public void Equal_objects_have_no_differences(object? sent, object? received) =>
+        Assert.Equal("", Comparison.Differences(sent, received));
 
     private static Pair[] Shared(bool isOne)
     {

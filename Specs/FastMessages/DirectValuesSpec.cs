@@ -8,8 +8,10 @@ namespace ActorUdp.Specs.FastMessages;
 /// <summary>The values that records write and read without MessagePack's help have MessagePack's bytes and meaning.</summary>
 public sealed class DirectValuesSpec
 {
-    private static readonly MessagePackSerializerOptions _library = MessagePackSerializerOptions.Standard.WithResolver(CompositeResolver.Create(
-        NativeDateTimeResolver.Instance, NativeGuidResolver.Instance, NativeDecimalResolver.Instance, ContractlessStandardResolver.Instance));
+    private static readonly MessagePackSerializerOptions _library =
+        MessagePackSerializerOptions.Standard.WithResolver(CompositeResolver.Create(
+            NativeDateTimeResolver.Instance, NativeGuidResolver.Instance,
+            NativeDecimalResolver.Instance, ContractlessStandardResolver.Instance));
 
     private readonly RecordFormat<Values> _format = new(new ActorPaths(null!), null);
     private readonly Random _random = new(1);
@@ -112,25 +114,29 @@ public sealed class DirectValuesSpec
 
     private long DrawNumber() => (_random.NextInt64() >> _random.Next(64)) * (_random.Next(4) == 0 ? -1 : 1);
 
-    private IEnumerable<Flat?> DrawFlat() => Enumerable.Range(0, _random.Next(40)).Select(_ => Draw()).Select(values => values.Small % 16 == 5
-        ? null
-        : new Flat
-        {
-            Text = values.Text,
-            Count = values.Count,
-            Number = values.Number,
-            IsOn = values.IsOn,
-            Day = values.Day,
-            Ratio = values.Ratio,
-            Price = values.Price,
-            Identity = values.Identity,
-            Time = values.Time,
-            ADurationWithANameOfMoreThanOneVector = values.ADurationWithANameOfMoreThanOneVector,
-        });
+    private IEnumerable<Flat?> DrawFlat() =>
+        Enumerable.Range(0, _random.Next(40)).Select(_ => Draw()).Select(values => values.Small % 16 == 5
+            ? null
+            : new Flat
+            {
+                Text = values.Text,
+                Count = values.Count,
+                Number = values.Number,
+                IsOn = values.IsOn,
+                Day = values.Day,
+                Ratio = values.Ratio,
+                Price = values.Price,
+                Identity = values.Identity,
+                Time = values.Time,
+                ADurationWithANameOfMoreThanOneVector = values.ADurationWithANameOfMoreThanOneVector,
+            });
 
     private Values Draw() => new()
     {
-        Text = _random.Next(8) == 0 ? null : new string('a', _random.Next(2) == 0 ? _random.Next(40) : _random.Next(300)) + _random.GetItems(["", "ß", "😀"], 1)[0],
+        Text = _random.Next(8) == 0
+            ? null
+            : new string('a', _random.Next(2) == 0 ? _random.Next(40) : _random.Next(300))
+                + _random.GetItems(["", "ß", "😀"], 1)[0],
         Count = (int)DrawNumber(),
         Number = DrawNumber(),
         IsOn = _random.Next(2) == 0,

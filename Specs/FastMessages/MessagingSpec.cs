@@ -44,7 +44,8 @@ public sealed class MessagingSpec
         b.Echo();
         await a.UsesFastFormat(b, new Generic<byte[]>([1]), (sent, copy) => sent.Content.SequenceEqual(copy.Content));
         var probe = a.Probe();
-        byte[][] sent = [.. Enumerable.Range(1, 300).Select(number => Enumerable.Repeat((byte)number, number * 997 % 70_000).ToArray())];
+        byte[][] sent =
+            [.. Enumerable.Range(1, 300).Select(number => Enumerable.Repeat((byte)number, number * 997 % 70_000).ToArray())];
 
         foreach (var content in sent)
             a.Resolve(b, "user/echo").Tell(new Generic<byte[]>(content), probe);
@@ -90,7 +91,8 @@ public sealed class MessagingSpec
         Assert.Equal(new Publish("t", order, true), await a.Ask(b, new Publish("t", order, true)));
         Assert.Equal(new Send("/p", order, true), await a.Ask(b, new Send("/p", order, true)));
         Assert.Equal(new SendToAll("/p", order, true), await a.Ask(b, new SendToAll("/p", order, true)));
-        Assert.Equal(new Send("/p", new ShardingEnvelope("7", order)), await a.Ask(b, new Send("/p", new ShardingEnvelope("7", order))));
+        Assert.Equal(
+            new Send("/p", new ShardingEnvelope("7", order)), await a.Ask(b, new Send("/p", new ShardingEnvelope("7", order))));
         var probe = a.Probe();
         a.System.ActorSelection($"{b.Address}/user/e*").Tell(order, probe);
         Assert.Equal(order, await probe.ExpectMsgAsync<OrderPlaced>(Node.Timeout));
@@ -105,7 +107,8 @@ public sealed class MessagingSpec
         b.Echo();
         await a.UsesFastFormat(b, OrderPlaced.Create(1));
 
-        Assert.Equal(new ShardingEnvelope("7", OrderPlaced.Create(1)), await a.Ask(b, new ShardingEnvelope("7", OrderPlaced.Create(1))));
+        Assert.Equal(
+            new ShardingEnvelope("7", OrderPlaced.Create(1)), await a.Ask(b, new ShardingEnvelope("7", OrderPlaced.Create(1))));
     }
 
     [Fact]
@@ -131,12 +134,17 @@ public sealed class MessagingSpec
         }
         string[] reasons =
         [
-            "Messages of type ActorUdp.Specs.FastMessages.Messages.Visitor keep Akka's format: ActorUdp.Specs.FastMessages.Messages.Visitor would lose its field _visits",
+            "Messages of type ActorUdp.Specs.FastMessages.Messages.Visitor keep Akka's format: "
+                + "ActorUdp.Specs.FastMessages.Messages.Visitor would lose its field _visits",
             "Some messages of type ActorUdp.Specs.FastMessages.Messages.TreeNode keep Akka's format: contains a cycle",
-            "Some messages of type ActorUdp.Specs.FastMessages.Messages.AnyContent keep Akka's format: AnyContent.Content contains Akka.Actor.Identify",
+            "Some messages of type ActorUdp.Specs.FastMessages.Messages.AnyContent keep Akka's format: "
+                + "AnyContent.Content contains Akka.Actor.Identify",
         ];
         foreach (var reason in reasons)
-            Assert.StartsWith(reason, (await log.ExpectMsgAsync<Warning>(Node.Timeout)).Message.ToString(), StringComparison.Ordinal);
+        {
+            Assert.StartsWith(
+                reason, (await log.ExpectMsgAsync<Warning>(Node.Timeout)).Message.ToString(), StringComparison.Ordinal);
+        }
         Assert.False(log.HasMessages);
     }
 
@@ -193,8 +201,10 @@ public sealed class MessagingSpec
         b.Echo();
         var leaf = new TreeNode();
 
-        await a.UsesFastFormat(b, new TreeNode { Children = [leaf, leaf] }, (tree, copy) => ReferenceEquals(copy.Children[0], copy.Children[1]));
-        await a.UsesFastFormat(b, new AnyContent(leaf, new AnyContent(leaf)), (sent, copy) => ReferenceEquals(copy.Content, ((AnyContent)copy.Message!).Content));
+        await a.UsesFastFormat(
+            b, new TreeNode { Children = [leaf, leaf] }, (tree, copy) => ReferenceEquals(copy.Children[0], copy.Children[1]));
+        await a.UsesFastFormat(b, new AnyContent(leaf, new AnyContent(leaf)), (sent, copy) =>
+            ReferenceEquals(copy.Content, ((AnyContent)copy.Message!).Content));
     }
 
     [Fact]

@@ -76,7 +76,8 @@ internal sealed class Node : IAsyncDisposable
 
     public TestProbe Probe(string? name = null) => _kit.CreateTestProbe(name);
 
-    public IActorRef Resolve(Node other, string path) => ((ExtendedActorSystem)System).Provider.ResolveActorRef($"{other.Address}/{path}");
+    public IActorRef Resolve(Node other, string path) =>
+        ((ExtendedActorSystem)System).Provider.ResolveActorRef($"{other.Address}/{path}");
 
     /// <summary>Sends a message to the echo actor of another node, and waits for the reply.</summary>
     public async Task<T> Ask<T>(Node other, T message)

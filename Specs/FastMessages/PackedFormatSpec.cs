@@ -33,7 +33,8 @@ public sealed partial class PackedFormatSpec
     [Fact]
     public void Only_nodes_with_the_same_members_in_the_same_order_use_it()
     {
-        string[] schemas = [.. new[] { typeof(First), typeof(Reordered), typeof(Extended), typeof(OtherInner) }.Select(PackedSchema.Of)];
+        string[] schemas =
+            [.. new[] { typeof(First), typeof(Reordered), typeof(Extended), typeof(OtherInner) }.Select(PackedSchema.Of)];
 
         Assert.Equal(schemas.Length, schemas.Distinct().Count());
         Assert.Equal(schemas[0], PackedSchema.Of(typeof(SameAsFirst)));

@@ -47,7 +47,8 @@ public sealed class PersistenceSpec
             foreach (var persistent in writes.SelectMany(write => (IImmutableList<IPersistentRepresentation>)write.Payload))
             {
                 var serializer = Context.System.Serialization.FindSerializerFor(persistent.Payload);
-                Last = new StoredEvent(serializer.Identifier, System.Text.Encoding.UTF8.GetString(serializer.ToBinary(persistent.Payload)));
+                Last = new StoredEvent(
+                    serializer.Identifier, System.Text.Encoding.UTF8.GetString(serializer.ToBinary(persistent.Payload)));
             }
             return base.WriteMessagesAsync(writes, cancellationToken);
         }

@@ -63,7 +63,8 @@ public sealed class RandomValuesSpec(ITestOutputHelper output)
 
     private static ImmutableHashSet<SerializerDetails> CompilingAtOnce(ExtendedActorSystem system)
     {
-        var json = new AkkaJsonSerializer(system, NewtonSoftJsonSerializerSettings.Default, usesBeforeCompiling: 0, compilesAtOnce: true);
+        var json = new AkkaJsonSerializer(
+            system, NewtonSoftJsonSerializerSettings.Default, usesBeforeCompiling: 0, compilesAtOnce: true);
         return [SerializerDetails.Create("json", json, [typeof(object)])];
     }
 

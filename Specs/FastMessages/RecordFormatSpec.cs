@@ -25,7 +25,11 @@ public sealed class RecordFormatSpec
         var all = new AllKinds
         {
             Time = new DateTime(2026, 12, 21, 1, 2, 3, DateTimeKind.Unspecified),
-            Times = [new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc), new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Unspecified)],
+            Times =
+            [
+                new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc),
+                new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Unspecified),
+            ],
             Zone = new DateTimeOffset(2026, 12, 21, 1, 2, 3, TimeSpan.FromHours(-5)),
             Day = new DateOnly(2026, 12, 21),
             Duration = TimeSpan.FromTicks(12345),
@@ -97,7 +101,8 @@ public sealed class RecordFormatSpec
     [InlineData(typeof(WithFilledList), "would lose its field <Items>k__BackingField")]
     [InlineData(typeof(WithHiddenList), "would lose its field _items")]
     public void Types_that_do_not_fit_are_refused_with_the_reason(Type type, string reason) =>
-        Assert.Contains(reason, Assert.Throws<UnfitTypeException>(() => new RecordSchema(type)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            reason, Assert.Throws<UnfitTypeException>(() => new RecordSchema(type)).Message, StringComparison.Ordinal);
 
     [Fact]
     [Trait("Category", "Slow")]

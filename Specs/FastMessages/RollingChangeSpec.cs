@@ -66,7 +66,8 @@ public sealed class RollingChangeSpec
         }
         while (record.Reader is null);
 
-        Assert.Equal(order, FastFormats.Of(a.System).Accepted("R" + TypeNames.Of(typeof(OrderPlaced))).Deserialize(record.Payload));
+        Assert.Equal(
+            order, FastFormats.Of(a.System).Accepted("R" + TypeNames.Of(typeof(OrderPlaced))).Deserialize(record.Payload));
     }
 
     [Fact]
@@ -84,7 +85,9 @@ public sealed class RollingChangeSpec
         Assert.False(deadLetters.HasMessages);
     }
 
-    /// <summary>Restarts a node with other settings, while the other two exchange messages, and then exchanges messages with it.</summary>
+    /// <summary>
+    /// Restarts a node with other settings, while the other two exchange messages, and then exchanges messages with it.
+    /// </summary>
     private static async Task Replace(Node[] nodes, int replaced, string settings)
     {
         Node a = nodes[(replaced + 1) % nodes.Length], b = nodes[(replaced + 2) % nodes.Length];
@@ -115,7 +118,9 @@ public sealed class RollingChangeSpec
             () => $"{from.Address} doesn't reach {to.Address}.");
     }
 
-    /// <summary>Sends numbered messages, and checks that all return in order. If it can be stopped, a few more follow at short intervals.</summary>
+    /// <summary>
+    /// Sends numbered messages, and checks that all return in order. If it can be stopped, a few more follow at short intervals.
+    /// </summary>
     private static async Task Exchange(Node from, Node to, CancellationToken stop = default)
     {
         var probe = from.Probe();

@@ -14,19 +14,20 @@ internal static class SampleProgram
     /// <summary>Starts a node that accepts and sends all samples as fast messages.</summary>
     /// <param name="port">The port; 0: any.</param>
     /// <param name="settings">More settings.</param>
-    public static ActorSystem Start(int port, string settings = "") => ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
-        {{settings}}
-        {{Catalogue.Setting}}
-        akka {
-          loglevel = WARNING
-          stdout-loglevel = WARNING
-          actor.provider = "ActorUdp.Remote.UdpRemoteActorRefProvider, ActorUdp.Remote"
-          remote.dot-netty.tcp { hostname = 127.0.0.1, port = {{port}} }
+    public static ActorSystem Start(int port, string settings = "") =>
+        ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
+            {{settings}}
+            {{Catalogue.Setting}}
+            akka {
+              loglevel = WARNING
+              stdout-loglevel = WARNING
+              actor.provider = "ActorUdp.Remote.UdpRemoteActorRefProvider, ActorUdp.Remote"
+              remote.dot-netty.tcp { hostname = 127.0.0.1, port = {{port}} }
 
-          # Types become JSON if the receiver hasn't compiled them by then. On a busy machine, hundreds of them take long.
-          remote.dot-netty.tcp.connection-timeout = 60 s
-        }
-        """));
+              # Types become JSON if the receiver hasn't compiled them by then. On a busy machine, hundreds of them take long.
+              remote.dot-netty.tcp.connection-timeout = 60 s
+            }
+            """));
 
     public static string AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress.ToString();
 
@@ -41,7 +42,9 @@ internal static class SampleProgram
     private static void Receive(int port)
     {
         var system = Start(port);
-        system.ActorOf(Props.Create(() => new SampleSink(arrivals => Console.WriteLine(Report + JsonSerializer.Serialize(arrivals)))), SampleSink.Name);
+        system.ActorOf(
+            Props.Create(() => new SampleSink(arrivals => Console.WriteLine(Report + JsonSerializer.Serialize(arrivals)))),
+            SampleSink.Name);
         Console.WriteLine(Listening + AddressOf(system));
         Console.In.ReadToEnd();
     }
@@ -55,8 +58,11 @@ internal static class SampleProgram
         {
             var parts = line.Split(' ');
             var sink = await source.ConnectAsync(parts[0]);
-            for (var round = int.Parse(parts[1], CultureInfo.InvariantCulture); round <= int.Parse(parts[2], CultureInfo.InvariantCulture); round++)
+            for (var round = int.Parse(
+                parts[1], CultureInfo.InvariantCulture); round <= int.Parse(parts[2], CultureInfo.InvariantCulture); round++)
+            {
                 await source.SendAsync(sink, round);
+            }
             Console.WriteLine(Done);
         }
 

@@ -14,8 +14,11 @@ internal sealed partial class SampleReport(IReadOnlyList<Sample> samples, string
     private readonly string[] _reasons =
     [
         .. log.Split('\n')
-            .Where(line => line.Contains(typeof(SampleReport).Namespace!, StringComparison.Ordinal) && !line.Contains("isn't delivered", StringComparison.Ordinal)
-                && !line.StartsWith("Cause: ", StringComparison.Ordinal) && !line.StartsWith("   at ", StringComparison.Ordinal))
+            .Where(line =>
+                line.Contains(typeof(SampleReport).Namespace!, StringComparison.Ordinal)
+                && !line.Contains("isn't delivered", StringComparison.Ordinal)
+                    && !line.StartsWith("Cause: ", StringComparison.Ordinal)
+                    && !line.StartsWith("   at ", StringComparison.Ordinal))
             .Select(line => Prefix().Replace(line, "")),
     ];
 
@@ -28,7 +31,8 @@ internal sealed partial class SampleReport(IReadOnlyList<Sample> samples, string
         return
         [
             .. samples.Index().SelectMany(sample => FaultsOf(sample.Item, [.. bySample[sample.Index]], rounds)),
-            .. _reasons.CountBy(reason => reason).Where(reason => reason.Value > 1).Select(reason => $"logged {reason.Value} times: {reason.Key}"),
+            .. _reasons.CountBy(reason => reason).Where(reason => reason.Value > 1).Select(reason =>
+                $"logged {reason.Value} times: {reason.Key}"),
         ];
     }
 
@@ -41,14 +45,19 @@ internal sealed partial class SampleReport(IReadOnlyList<Sample> samples, string
         if (arrivals.Length != rounds)
             yield return $"{sample.Name}: {arrivals.Length} of {rounds} messages are known";
         if (arrivals.DistinctBy(arrival => arrival.FromSent).Count() > 1)
-            yield return $"{sample.Name}: not always the same arrives: {string.Join(" / ", arrivals.Select(arrival => arrival.FromSent).Distinct())}";
+        {
+            yield return $"{sample.Name}: not always the same arrives: "
+                + $"{string.Join(" / ", arrivals.Select(arrival => arrival.FromSent).Distinct())}";
+        }
 
         // What DotNetty can't deliver may get lost, but then always.
         if (problems.Length == 1 && problems[0].Key == Lost && arrivals[0].FromDotNetty is null)
             yield break;
         foreach (var problem in problems.Where(problem => problem.Key.Length > 0))
         {
-            var times = problem.Count() == rounds ? "always" : $"times {string.Join(", ", problem.Order().Select(round => round + 1))} of {rounds}";
+            var times = problem.Count() == rounds
+                ? "always"
+                : $"times {string.Join(", ", problem.Order().Select(round => round + 1))} of {rounds}";
             yield return $"{sample.Name}: {problem.Key} ({times}){(reason is null ? "" : $". The log says: {reason}")}";
         }
     }
@@ -59,7 +68,9 @@ internal sealed partial class SampleReport(IReadOnlyList<Sample> samples, string
         : arrival.FromDotNetty.Length == 0 ? ""
         : $"other than with DotNetty: {arrival.FromDotNetty}";
 
-    /// <summary>Returns why the type has Akka's format. The log has its full name, or that of the F# union that it is a case of.</summary>
+    /// <summary>
+    /// Returns why the type has Akka's format. The log has its full name, or that of the F# union that it is a case of.
+    /// </summary>
     private string? ReasonOf(Type type)
     {
         for (var level = type; level is not null && level != typeof(object) && level != typeof(ValueType); level = level.BaseType)

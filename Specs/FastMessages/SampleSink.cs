@@ -43,7 +43,8 @@ internal sealed class SampleSink : UntypedActor
         {
             case string text when text.StartsWith(Next, StringComparison.Ordinal):
                 Close();
-                int[] numbers = [.. text[Next.Length..].Split(',').Select(number => int.Parse(number, CultureInfo.InvariantCulture))];
+                int[] numbers =
+                    [.. text[Next.Length..].Split(',').Select(number => int.Parse(number, CultureInfo.InvariantCulture))];
                 _next = (numbers[0], numbers[1]);
                 break;
             case End:

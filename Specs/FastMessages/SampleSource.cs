@@ -62,7 +62,9 @@ internal sealed class SampleSource
         await sink.Ask<string>(SampleSink.End, _timeout);
     }
 
-    /// <summary>After a restart of the node, the first message may be lost together with the connection to the earlier process.</summary>
+    /// <summary>
+    /// After a restart of the node, the first message may be lost together with the connection to the earlier process.
+    /// </summary>
     private static async Task<IActorRef> FindAsync(ActorSelection selection)
     {
         using var timeout = new CancellationTokenSource(_timeout);

@@ -18,7 +18,8 @@ public sealed class SamplesSpec
     public async Task Messages_arrive_as_they_were_sent()
     {
         const int Rounds = 5;
-        using ActorSystem a = SampleProgram.Start(0, "akka.stdout-loglevel = OFF"), b = SampleProgram.Start(0, "akka.stdout-loglevel = OFF");
+        using ActorSystem a = SampleProgram.Start(0, "akka.stdout-loglevel = OFF"),
+            b = SampleProgram.Start(0, "akka.stdout-loglevel = OFF");
         var arrivals = new ConcurrentQueue<Arrival>();
         b.ActorOf(Props.Create(() => new SampleSink(report => Array.ForEach(report, arrivals.Enqueue))), SampleSink.Name);
         var log = new ConcurrentQueue<string>();

@@ -26,9 +26,12 @@ public abstract record Step(string Name);
 
 public sealed record Packed(string Name, Color Color) : Step(Name);
 
-/// <summary>What people put into messages. Only the types of this file are listed, and no enum, interface or base class.</summary>
+/// <summary>
+/// What people put into messages. Only the types of this file are listed, and no enum, interface or base class.
+/// </summary>
 public sealed record Typical(
-    IActorRef Customer, List<IActorRef> Observers, TimeSpan Limit, Color? Color, Dictionary<Color, List<Part>> Stock, IReadOnlyList<Part> Parts, List<Step> Steps,
+    IActorRef Customer, List<IActorRef> Observers, TimeSpan Limit, Color? Color,
+    Dictionary<Color, List<Part>> Stock, IReadOnlyList<Part> Parts, List<Step> Steps,
     Part[][] Boxes);
 
 public sealed record Anything(object Value);
@@ -55,19 +58,26 @@ public sealed class AllowListSpec : IAsyncDisposable
 
     public static TheoryData<object> CommonValues { get; } =
     [
-        TimeSpan.FromSeconds(1), new DateOnly(2030, 1, 2), new TimeOnly(3, 4), Guid.NewGuid(), BigInteger.Pow(10, 40), new Version(1, 2), (1, "a"), new Part("x"),
+        TimeSpan.FromSeconds(1), new DateOnly(2030, 1, 2), new TimeOnly(3, 4),
+        Guid.NewGuid(), BigInteger.Pow(10, 40), new Version(1, 2), (1, "a"), new Part("x"),
         new Address("akka.tcp", "shop", "a", 9000), KeyValuePair.Create("a", TimeSpan.Zero), Tuple.Create(1, new Part("x")),
-        new int?[] { 1, null }, new object[] { 1, "a", TimeSpan.Zero }, new List<TimeSpan> { TimeSpan.Zero }, new HashSet<string> { "a" }, new Queue<int>([1, 2]),
+        new int?[] { 1, null }, new object[] { 1, "a", TimeSpan.Zero },
+        new List<TimeSpan> { TimeSpan.Zero }, new HashSet<string> { "a" }, new Queue<int>([1, 2]),
         new Stack<int>([1, 2]), new LinkedList<int>([1, 2]), new SortedSet<int> { 2, 1 }, new ReadOnlyCollection<int>([1, 2]),
         new Dictionary<string, Part> { ["a"] = new("x") }, new Dictionary<string, IReadOnlyList<int>> { ["a"] = [1, 2] },
-        new SortedDictionary<string, int> { ["a"] = 1 }, new SortedList<string, int> { ["a"] = 1 }, new ConcurrentDictionary<string, int> { ["a"] = 1 },
-        ImmutableArray.Create(1, 2), ImmutableList.Create(new Part("x")), ImmutableHashSet.Create("a"), ImmutableDictionary<string, int>.Empty.Add("a", 1),
-        ImmutableSortedDictionary<string, int>.Empty.Add("a", 1), ImmutableSortedSet.Create(2, 1), ImmutableQueue.Create(1, 2), ImmutableStack.Create(1, 2),
+        new SortedDictionary<string, int> { ["a"] = 1 },
+        new SortedList<string, int> { ["a"] = 1 },
+        new ConcurrentDictionary<string, int> { ["a"] = 1 },
+        ImmutableArray.Create(1, 2), ImmutableList.Create(new Part("x")),
+        ImmutableHashSet.Create("a"), ImmutableDictionary<string, int>.Empty.Add("a", 1),
+        ImmutableSortedDictionary<string, int>.Empty.Add("a", 1), ImmutableSortedSet.Create(2, 1),
+        ImmutableQueue.Create(1, 2), ImmutableStack.Create(1, 2),
     ];
 
     public static TheoryData<object> OtherValues { get; } =
     [
-        new NotAllowed(1), new List<NotAllowed>(), new Dictionary<string, NotAllowed[]>(), (Func<int>)(() => 1), new Lazy<int>(1), new StringBuilder("a"),
+        new NotAllowed(1), new List<NotAllowed>(), new Dictionary<string, NotAllowed[]>(),
+        (Func<int>)(() => 1), new Lazy<int>(1), new StringBuilder("a"),
         new Uri("http://shop"), new Memory<byte>([1]), new BitArray(3), typeof(NotAllowed), DayOfWeek.Friday,
     ];
 
@@ -81,7 +91,8 @@ public sealed class AllowListSpec : IAsyncDisposable
         var message = new Allowed(7, [new Part("x"), new Part("y")]);
         var serializer = from.FindSerializerFor(message);
 
-        var read = (Allowed)to.Deserialize(serializer.ToBinary(message), serializer.Identifier, Serialization.ManifestFor(serializer, message));
+        var read = (Allowed)to.Deserialize(
+            serializer.ToBinary(message), serializer.Identifier, Serialization.ManifestFor(serializer, message));
 
         Assert.Equal(message.Number, read.Number);
         Assert.Equal(message.Parts, read.Parts);
@@ -95,7 +106,8 @@ public sealed class AllowListSpec : IAsyncDisposable
         var customer = system.ActorOf(Props.Empty, "customer");
         var part = new Part("x");
         var message = new Typical(
-            customer, [customer, ActorRefs.Nobody], TimeSpan.FromSeconds(1), Color.Red, new() { [Color.Red] = [part] }, [part], [new Packed("x", Color.Red)], [[part]]);
+            customer, [customer, ActorRefs.Nobody], TimeSpan.FromSeconds(1), Color.Red,
+            new() { [Color.Red] = [part] }, [part], [new Packed("x", Color.Red)], [[part]]);
 
         Assert.Equivalent(message, serializer.FromBinary(serializer.ToBinary(message), typeof(object)), strict: true);
     }
@@ -118,7 +130,8 @@ public sealed class AllowListSpec : IAsyncDisposable
     public void Addresses_of_pages_need_one_entry()
     {
         var system = (ExtendedActorSystem)Start(Restricted);
-        var serializer = new AllowListHyperionSerializer(system, ConfigurationFactory.ParseString("allowed-types = [\"System.Uri, System\"]"));
+        var serializer = new AllowListHyperionSerializer(
+            system, ConfigurationFactory.ParseString("allowed-types = [\"System.Uri, System\"]"));
         var page = new Uri("http://shop:80/order?id=7#top");
         Assert.Equal("shop", page.Host);
 
@@ -135,7 +148,10 @@ public sealed class AllowListSpec : IAsyncDisposable
         // It only checks the type of the message.
         var written = restricted.ToBinary(new Anything(value));
 
-        Assert.Contains("Unsafe Type", Assert.ThrowsAny<Exception>(() => restricted.FromBinary(written, typeof(object))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "Unsafe Type",
+            Assert.ThrowsAny<Exception>(() => restricted.FromBinary(written, typeof(object))).Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]

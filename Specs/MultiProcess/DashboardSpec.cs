@@ -12,7 +12,8 @@ public sealed class DashboardSpec
         (var node, var address) = await CommandProcess.Node("--dashboard", "0");
         await using var started = node;
         var announced = await node.Line(line => line.Contains("http://", StringComparison.Ordinal));
-        using var client = new HttpClient { BaseAddress = new Uri(announced[announced.IndexOf("http://", StringComparison.Ordinal)..]) };
+        using var client =
+            new HttpClient { BaseAddress = new Uri(announced[announced.IndexOf("http://", StringComparison.Ordinal)..]) };
 
         using var reader = new StreamReader(await client.GetStreamAsync("status"));
         string? line;

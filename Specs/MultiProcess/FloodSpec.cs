@@ -104,7 +104,8 @@ public sealed class FloodSpec
     /// <summary>The first datagram of a dialer.</summary>
     private static byte[] Hello(ulong id)
     {
-        var dialer = new OutboundConnection(ProtocolSettings.Default, new LocalIdentity(id, "default", "flood", ""), () => id, id, new MonotonicNanos(1));
+        var dialer = new OutboundConnection(
+            ProtocolSettings.Default, new LocalIdentity(id, "default", "flood", ""), () => id, id, new MonotonicNanos(1));
         dialer.Open(new MonotonicNanos(1));
         var hello = new byte[Datagram.HelloMinimumSize];
         return hello[..dialer.PollTransmit(hello, new MonotonicNanos(1))];

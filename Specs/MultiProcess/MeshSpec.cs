@@ -56,9 +56,10 @@ public sealed class MeshSpec(ITestOutputHelper output) : IAsyncLifetime
         var processor = processes.Sum(process => process[0].ProcessorTime.TotalSeconds);
         var reports = await Task.WhenAll(nodes.Select(n => n.Report()));
         output.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"{Nodes} nodes started in {startUp.TotalSeconds:f1} s, {(long)count * Nodes * (Nodes - 1):n0} messages in {exchange.TotalSeconds:f1} s, "
-            + $"{reports.Sum(r => r.DatagramsSent):n0} datagrams; a process had {threads.Min()} to {threads.Max()} threads and "
-            + $"{memory.Min() >> 20} to {memory.Max() >> 20} MiB; {processor:f1} s of processor time"));
+            $"{Nodes} nodes started in {startUp.TotalSeconds:f1} s, {(long)count * Nodes * (Nodes - 1):n0} messages in "
+            + $"{exchange.TotalSeconds:f1} s, {reports.Sum(r => r.DatagramsSent):n0} datagrams; "
+            + $"a process had {threads.Min()} to {threads.Max()} threads and {memory.Min() >> 20} to {memory.Max() >> 20} MiB; "
+            + $"{processor:f1} s of processor time"));
 
         for (ushort to = 0; to < Nodes; to++)
         {
@@ -77,10 +78,13 @@ public sealed class MeshSpec(ITestOutputHelper output) : IAsyncLifetime
         await Task.WhenAll(processes.Select(process => process[0].End()));
     }
 
-    private static string[] Others(ControlledNode[] nodes, ControlledNode node) => [.. nodes.Where(n => n != node).Select(n => n.Address)];
+    private static string[] Others(ControlledNode[] nodes, ControlledNode node) =>
+        [.. nodes.Where(n => n != node).Select(n => n.Address)];
 
     private Task<ControlledNode[]> StartProcess(int process) =>
-        _scene.Start([.. Enumerable.Range(process * NodesPerProcess, NodesPerProcess).Select(node => _scene.Plan((ushort)node, listen: AddressOf(node)))]);
+        _scene.Start([.. Enumerable.Range(process * NodesPerProcess, NodesPerProcess).Select(
+            node => _scene.Plan((ushort)node, listen: AddressOf(node)))]);
 
-    private string? AddressOf(int node) => node % 2 == 0 && OperatingSystem.IsLinux() ? $"unix:{_scene.File($"{node}.sock")}" : null;
+    private string? AddressOf(int node) =>
+        node % 2 == 0 && OperatingSystem.IsLinux() ? $"unix:{_scene.File($"{node}.sock")}" : null;
 }

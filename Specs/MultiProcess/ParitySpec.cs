@@ -15,7 +15,8 @@ public sealed class ParitySpec
 
         var text = Encoding.UTF8.GetString(output);
         Assert.True(exitCode == 1, text + parity.Errors);
-        var unfinished = FixedSeeds.All.Where(seed => !parity.Text.Contains($"seed {seed}: no difference", StringComparison.Ordinal));
+        var unfinished = FixedSeeds.All.Where(
+            seed => !parity.Text.Contains($"seed {seed}: no difference", StringComparison.Ordinal));
         Assert.Contains($"FAILED: not finished: {string.Join(", ", unfinished)}", text, StringComparison.Ordinal);
     }
 }

@@ -13,7 +13,8 @@ public sealed class PingSpec
     [Fact]
     public async Task An_application_answers_pings()
     {
-        using var system = ActorSystem.Create("application", "akka.stdout-loglevel = OFF, akka.loggers = [], actor-udp.hostname = 127.0.0.1");
+        using var system = ActorSystem.Create(
+            "application", "akka.stdout-loglevel = OFF, akka.loggers = [], actor-udp.hostname = 127.0.0.1");
         var address = await UdpTransport.Get(system).Bound;
 
         await using var ping = CommandProcess.Run("ping", address.HostAndPort, "--count", "1");

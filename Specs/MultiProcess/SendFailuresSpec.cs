@@ -48,7 +48,8 @@ public sealed class SendFailuresSpec
     public async Task To_another_cluster(bool isUnix)
     {
         using var folder = new TempFolder();
-        (var node, var address) = await CommandProcess.Node("--print", "--cluster-id", "red", "--listen", Address(folder, isUnix));
+        (var node, var address) = await CommandProcess.Node(
+            "--print", "--cluster-id", "red", "--listen", Address(folder, isUnix));
         await using var _ = node;
         await using var send = await Lines(address, "hello\n", "--cluster-id", "blue");
 

@@ -19,7 +19,8 @@ public sealed class SendSourcesSpec
         (var node, var address) = await CommandProcess.Node("--out", inbox.Path);
         await using var _ = node;
 
-        await using var send = CommandProcess.Run("send", address, source["link"], "-", source["pipe"], source["empty"], source["empty"], "--json");
+        await using var send = CommandProcess.Run(
+            "send", address, source["link"], "-", source["pipe"], source["empty"], source["empty"], "--json");
         var writer = Task.Factory.StartNew(
             () =>
             {

@@ -84,8 +84,13 @@ public abstract class SteppedClockSpec(bool isUnix) : IAsyncLifetime
         // Peers may become unreachable, because a busy machine can delay them for long.
         foreach (var node in nodes)
         {
-            foreach (var trouble in (string[])["MessagesUndelivered", "PeerRestarted", "PeerClosed", "PeerLeft", "EndpointRestarted"])
+            foreach (var trouble in (string[])
+            [
+                "MessagesUndelivered", "PeerRestarted", "PeerClosed", "PeerLeft", "EndpointRestarted",
+            ])
+            {
                 Assert.True(node.Events(trouble).Count == 0, string.Join('\n', node.Events(trouble).Select(e => e.Json)));
+            }
         }
     }
 }
@@ -122,7 +127,8 @@ public sealed class DaySteppedClockSpec
         await receivers[0].EndWithFakeClock();
 
         Task<ControlledNode[]> Start(ushort origin) =>
-            scene.Start([scene.Plan(origin), scene.Plan(origin, listen: $"unix:{scene.File($"{origin}.sock")}")], clock.Environment);
+            scene.Start(
+                [scene.Plan(origin), scene.Plan(origin, listen: $"unix:{scene.File($"{origin}.sock")}")], clock.Environment);
     }
 
     private static double HoursAhead(DateTimeOffset clock) => Math.Round((clock - DateTimeOffset.UtcNow).TotalHours);

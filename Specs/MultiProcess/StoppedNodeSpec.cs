@@ -38,7 +38,8 @@ public abstract class StoppedNodeSpec(bool isUnix) : IAsyncLifetime
     }
 
     /// <summary>Ends the messages, and checks that all arrived once and in order, and that none was reported.</summary>
-    private protected static async Task AssertAllDelivered(ControlledNode sender, ControlledNode.Sending sending, ControlledNode receiver)
+    private protected static async Task AssertAllDelivered(
+        ControlledNode sender, ControlledNode.Sending sending, ControlledNode receiver)
     {
         var accepted = await sending.Stop();
         await sender.Flush();

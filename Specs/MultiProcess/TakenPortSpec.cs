@@ -21,7 +21,9 @@ public sealed class TakenPortSpec : IAsyncLifetime
     public async Task A_node_whose_port_is_taken_fails_with_the_reason_and_the_key_and_starts_when_it_is_free(bool isUnix)
     {
         string address;
-        var free = isUnix && OperatingSystem.IsLinux() ? new UnixEndPoint(_scene.File("node.sock")) : new IPEndPoint(IPAddress.Loopback, 0);
+        var free = isUnix && OperatingSystem.IsLinux()
+            ? new UnixEndPoint(_scene.File("node.sock"))
+            : new IPEndPoint(IPAddress.Loopback, 0);
         using (var other = new Socket(free.AddressFamily, SocketType.Dgram, ProtocolType.Unspecified))
         {
             other.Bind(free);
@@ -31,7 +33,8 @@ public sealed class TakenPortSpec : IAsyncLifetime
 
             Assert.Equal(1, (await node.End()).ExitCode);
             Assert.Contains($"{address}: another process", node.Errors, StringComparison.Ordinal);
-            Assert.Contains(free is UnixEndPoint ? "actor-udp.hostname" : "actor-udp.port", node.Errors, StringComparison.Ordinal);
+            Assert.Contains(
+                free is UnixEndPoint ? "actor-udp.hostname" : "actor-udp.port", node.Errors, StringComparison.Ordinal);
         }
         Assert.Equal(address, (await _scene.Start(1, listen: address)).HostAndPort);
     }

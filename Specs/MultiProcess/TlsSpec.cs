@@ -14,7 +14,8 @@ public sealed class TlsSpec(TlsSpec.Authorities authorities) : IClassFixture<Tls
     {
         using var folder = new TempFolder();
         (var node, var address) = await CommandProcess.Node(
-            "--print", "--tls", authorities.Folder("ours", "node1"), "--listen", isUnix && OperatingSystem.IsLinux() ? $"unix:{folder["node.sock"]}" : "127.0.0.1:0");
+            "--print", "--tls", authorities.Folder("ours", "node1"), "--listen",
+            isUnix && OperatingSystem.IsLinux() ? $"unix:{folder["node.sock"]}" : "127.0.0.1:0");
         await using var _ = node;
 
         await using var ours = await Send(address, "hello\n", "--tls", authorities.Folder("ours", "node2"));

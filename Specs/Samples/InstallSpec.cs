@@ -63,7 +63,8 @@ public sealed class InstallSpec : IDisposable
     // The variable NUGET_PACKAGES overrides globalPackagesFolder, but not this property.
     public InstallSpec() => File.WriteAllText(
         _folder["Directory.Build.props"],
-        "<Project><PropertyGroup><RestorePackagesPath>$(MSBuildThisFileDirectory)cache</RestorePackagesPath></PropertyGroup></Project>");
+        "<Project><PropertyGroup><RestorePackagesPath>$(MSBuildThisFileDirectory)cache</RestorePackagesPath>"
+            + "</PropertyGroup></Project>");
 
     public void Dispose() => _folder.Dispose();
 
@@ -181,7 +182,7 @@ public sealed class InstallSpec : IDisposable
         using var package = ZipFile.Open(_folder[$"{folder}/{id}.{version}.nupkg"], ZipArchiveMode.Create);
         using var manifest = new StreamWriter(package.CreateEntry($"{id}.nuspec").Open());
         manifest.Write(
-            $"<package><metadata><id>{id}</id><version>{version}</version><authors>specs</authors><description>empty</description>"
-            + $"{more}</metadata></package>");
+            $"<package><metadata><id>{id}</id><version>{version}</version><authors>specs</authors>"
+            + $"<description>empty</description>{more}</metadata></package>");
     }
 }

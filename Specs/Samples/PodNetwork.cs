@@ -6,8 +6,8 @@ using static ActorUdp.Harness.NetworkNamespaces;
 namespace ActorUdp.Specs.Samples;
 
 /// <summary>
-/// Network namespaces that imitate pods: each start has an address of its own, and a name that all of them resolve with the same file. This process
-/// reaches them only through unix sockets.
+/// Network namespaces that imitate pods: each start has an address of its own, and a name that all of them resolve with the same
+/// file. This process reaches them only through unix sockets.
 /// </summary>
 internal sealed class PodNetwork : IDisposable
 {

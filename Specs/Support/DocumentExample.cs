@@ -3,7 +3,9 @@ namespace ActorUdp.Specs;
 /// <summary>Examples of the documents that specs compile and run. They are equal to the letter.</summary>
 public static class DocumentExample
 {
-    /// <summary>Returns the code between the lines <c>// &lt;name&gt;</c> and <c>// &lt;/name&gt;</c>, without their indentation.</summary>
+    /// <summary>
+    /// Returns the code between the lines <c>// &lt;name&gt;</c> and <c>// &lt;/name&gt;</c>, without their indentation.
+    /// </summary>
     /// <param name="file">The path of the file below the folder Specs.</param>
     /// <param name="name">The name.</param>
     public static string Read(string file, string name)
@@ -12,7 +14,8 @@ public static class DocumentExample
         var start = Array.FindIndex(lines, line => line.Trim() == $"// <{name}>");
         var end = Array.FindIndex(lines, line => line.Trim() == $"// </{name}>");
         var indentation = lines[start].IndexOf('/');
-        return string.Join('\n', lines[(start + 1)..end].Select(line => line.Length > indentation ? line[indentation..] : "")).Trim('\n');
+        return string.Join('\n', lines[(start + 1)..end].Select(line => line.Length > indentation ? line[indentation..] : ""))
+            .Trim('\n');
     }
 
     /// <summary>Fails if a document doesn't contain the code as the end of a block.</summary>

@@ -27,7 +27,8 @@ public sealed class DocumentTables
         List<string> written = [.. this[name].Select(row => string.Join(' ', columns.Select(column => row[column])))];
         if (written.SequenceEqual(required))
             return;
-        string[] changes = [.. written.Except(required).Select(row => $"- {row}"), .. required.Except(written).Select(row => $"+ {row}")];
+        string[] changes =
+            [.. written.Except(required).Select(row => $"- {row}"), .. required.Except(written).Select(row => $"+ {row}")];
         Assert.Fail(changes.Length > 0
             ? $"The table \"{name}\" in {_document} doesn't match the code. Remove (-) and add (+):\n{string.Join('\n', changes)}"
             : $"The table \"{name}\" in {_document} needs these rows in this order:\n{string.Join('\n', required)}");

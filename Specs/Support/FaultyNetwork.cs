@@ -5,7 +5,9 @@ using ActorUdp.Sockets;
 
 namespace ActorUdp.Specs;
 
-/// <summary>The system's sockets, with faults of the system itself. Faults between sockets are those of a <c>UdpRelay</c>.</summary>
+/// <summary>
+/// The system's sockets, with faults of the system itself. Faults between sockets are those of a <c>UdpRelay</c>.
+/// </summary>
 internal sealed class FaultyNetwork : IDatagramNetwork
 {
     /// <summary>Called before a socket is bound, with its address.</summary>

@@ -7,7 +7,9 @@ using Akka.Serialization;
 
 namespace ActorUdp.Specs;
 
-/// <summary>Drops the datagrams that a node sends, as long as it is closed or limits them. Doesn't affect TCP. Thread-safe.</summary>
+/// <summary>
+/// Drops the datagrams that a node sends, as long as it is closed or limits them. Doesn't affect TCP. Thread-safe.
+/// </summary>
 internal sealed class Firewall
 {
     private readonly Clock _clock = new();

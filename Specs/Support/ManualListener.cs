@@ -22,7 +22,9 @@ internal sealed class ManualListener : IDisposable
     /// <param name="host">An IP address, or unix:/path.</param>
     public ManualListener(string host)
     {
-        var local = UnixEndPoint.IsUnix(host) ? new UnixEndPoint(host[UnixEndPoint.Prefix.Length..]) : new IPEndPoint(IPAddress.Parse(host), 0);
+        var local = UnixEndPoint.IsUnix(host)
+            ? new UnixEndPoint(host[UnixEndPoint.Prefix.Length..])
+            : new IPEndPoint(IPAddress.Parse(host), 0);
         _socket = new Socket(local.AddressFamily, SocketType.Dgram, ProtocolType.Unspecified);
         _socket.Bind(local);
         Address = _socket.LocalEndPoint!.ToString()!;

@@ -19,9 +19,12 @@ public sealed class NodeFolder : IDisposable
         """.Replace(", ", "\n", StringComparison.Ordinal);
 
     public void Trust(params CertificateAuthority[] authorities) =>
-        File.WriteAllText(Path.Combine(_path, "ca.crt"), CertificateAuthority.ExportPem([.. authorities.Select(a => a.Certificate)]));
+        File.WriteAllText(
+            Path.Combine(_path, "ca.crt"), CertificateAuthority.ExportPem([.. authorities.Select(a => a.Certificate)]));
 
-    public void Issue(CertificateAuthority issuer, string name = "node", string[]? hosts = null, DateTimeOffset? notBefore = null, DateTimeOffset? notAfter = null)
+    public void Issue(
+        CertificateAuthority issuer, string name = "node", string[]? hosts = null,
+        DateTimeOffset? notBefore = null, DateTimeOffset? notAfter = null)
     {
         using var certificate = issuer.Issue(name, hosts ?? ["localhost", "127.0.0.1"], notBefore, notAfter);
         File.WriteAllText(Path.Combine(_path, "tls.key"), CertificateAuthority.ExportKeyPem(certificate));

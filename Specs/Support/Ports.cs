@@ -17,7 +17,9 @@ public static class Ports
     // The UDP port after a reserved one tells other processes that it is taken.
     private static readonly ConcurrentBag<Socket> _claims = [];
 
-    /// <summary>Returns a port of 127.0.0.1 that is free for UDP and TCP. No other spec gets it while this process runs.</summary>
+    /// <summary>
+    /// Returns a port of 127.0.0.1 that is free for UDP and TCP. No other spec gets it while this process runs.
+    /// </summary>
     public static int Reserve()
     {
         var start = Random.Shared.Next(Count);
@@ -36,7 +38,8 @@ public static class Ports
     public static Socket Bind(SocketType type, int port)
     {
         // Only a socket that names TCP may return to a port whose connections have just ended.
-        var socket = new Socket(AddressFamily.InterNetwork, type, type == SocketType.Stream ? ProtocolType.Tcp : ProtocolType.Udp);
+        var socket = new Socket(
+            AddressFamily.InterNetwork, type, type == SocketType.Stream ? ProtocolType.Tcp : ProtocolType.Udp);
         try
         {
             socket.Bind(new IPEndPoint(IPAddress.Loopback, port));

@@ -14,7 +14,8 @@ public sealed class SkippingTime : TimeProvider
     /// <summary>Whether the date skips, too.</summary>
     public bool SkipsDate { get; init; }
 
-    public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + GetElapsedTime(0, SkipsDate ? Interlocked.Read(ref _skipped) : 0);
+    public override DateTimeOffset GetUtcNow() =>
+        base.GetUtcNow() + GetElapsedTime(0, SkipsDate ? Interlocked.Read(ref _skipped) : 0);
 
     public override long GetTimestamp() => base.GetTimestamp() + Interlocked.Read(ref _skipped);
 

@@ -1,7 +1,8 @@
 namespace ActorUdp.Specs;
 
 /// <summary>
-/// The seed of specs that generate their input. It is 1, unless <c>ACTORUDP_SEED</c> names another one, as in <c>.ci/run --all</c>.
+/// The seed of specs that generate their input. It is 1, unless <c>ACTORUDP_SEED</c> names another one, as in
+/// <c>.ci/run --all</c>.
 /// </summary>
 public static class SpecSeed
 {

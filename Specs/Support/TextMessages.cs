@@ -16,7 +16,8 @@ public static class TextMessages
         udp.Register(name, (in ReceivedPayload message) => message.ReplyTo?.TrySend(message.Payload));
 
     /// <summary>Sends a text and waits for the reply.</summary>
-    public static async Task<string> Ask(this UdpTransport udp, PeerAddress peer, string recipient, string text, TimeSpan? timeLimit = null)
+    public static async Task<string> Ask(
+        this UdpTransport udp, PeerAddress peer, string recipient, string text, TimeSpan? timeLimit = null)
     {
         var name = Guid.NewGuid().ToString();
         var reply = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -2,7 +2,9 @@ using System.Collections.Concurrent;
 
 namespace ActorUdp.Specs.Transport;
 
-/// <summary>The system's clock. Timers that start with five seconds or more only fire when a spec puts the clock forward. Thread-safe.</summary>
+/// <summary>
+/// The system's clock. Timers that start with five seconds or more only fire when a spec puts the clock forward. Thread-safe.
+/// </summary>
 internal sealed class FastForwardTime : TimeProvider
 {
     private static readonly TimeSpan _long = TimeSpan.FromSeconds(5);

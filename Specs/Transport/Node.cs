@@ -6,7 +6,9 @@ namespace ActorUdp.Specs.Transport;
 /// <summary>One node on loopback: an actor system with the transport. Disposing ends it.</summary>
 public sealed class Node : IAsyncDisposable
 {
-    /// <summary>For a node whose peers are silent when the spec ends. By default, its shutdown waits up to 5 s for them.</summary>
+    /// <summary>
+    /// For a node whose peers are silent when the spec ends. By default, its shutdown waits up to 5 s for them.
+    /// </summary>
     public const string ShortShutdown = "shutdown-flush-timeout = 200 ms";
 
     private Node(ActorSystem system)
@@ -25,7 +27,8 @@ public sealed class Node : IAsyncDisposable
     public IPEndPoint EndPoint => Udp.Core.Listener.LocalEndPoint;
 
     /// <summary>A node that listens on a free port of 127.0.0.1, or at a given address.</summary>
-    public static Node Start(string name, string settings = "", PeerAddress? at = null) => new(NewSystem(name, settings, at ?? NewAddress(isUnix: false)));
+    public static Node Start(string name, string settings = "", PeerAddress? at = null) =>
+        new(NewSystem(name, settings, at ?? NewAddress(isUnix: false)));
 
     /// <summary>A node that listens on UDP, or on a unix socket where the system has them.</summary>
     public static Node Start(string name, bool isUnix, string settings = "") => Start(name, settings, NewAddress(isUnix));
@@ -48,7 +51,8 @@ public sealed class Node : IAsyncDisposable
     /// <param name="settings">Settings of section <c>actor-udp</c>.</param>
     /// <param name="prepare">Called before the transport starts.</param>
     /// <param name="isUnix">As above.</param>
-    internal static Node Start(string name, FaultyNetwork network, string settings = "", Action<ActorSystem>? prepare = null, bool isUnix = false)
+    internal static Node Start(
+        string name, FaultyNetwork network, string settings = "", Action<ActorSystem>? prepare = null, bool isUnix = false)
     {
         var system = NewSystem(name, settings, NewAddress(isUnix));
         prepare?.Invoke(system);
@@ -119,10 +123,11 @@ public sealed class Node : IAsyncDisposable
             await Task.Delay(10, limit.Token);
     }
 
-    private static ActorSystem NewSystem(string name, string settings, PeerAddress at) => ActorSystem.Create(name, ConfigurationFactory.ParseString($$"""
-        akka { loglevel = WARNING, loggers = [], stdout-loglevel = OFF }
-        actor-udp { hostname = "{{at.Host}}", port = {{at.Port}} }
-        {{Harness.TestThreads.Settings}}
-        actor-udp { {{settings}} }
-        """));
+    private static ActorSystem NewSystem(string name, string settings, PeerAddress at) =>
+        ActorSystem.Create(name, ConfigurationFactory.ParseString($$"""
+            akka { loglevel = WARNING, loggers = [], stdout-loglevel = OFF }
+            actor-udp { hostname = "{{at.Host}}", port = {{at.Port}} }
+            {{Harness.TestThreads.Settings}}
+            actor-udp { {{settings}} }
+            """));
 }

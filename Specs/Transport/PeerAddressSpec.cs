@@ -10,7 +10,8 @@ public sealed class PeerAddressSpec
     [InlineData("udp://[FE80::1]:65535", "udp://[fe80::1]:65535")]
     [InlineData("unix:/run/App/node.sock", "unix:/run/App/node.sock")]
     [InlineData("UNIX:/a b", "unix:/a b")]
-    public void Addresses_are_parsed_and_normalized(string text, string expected) => Assert.Equal(expected, PeerAddress.Parse(text).ToString());
+    public void Addresses_are_parsed_and_normalized(string text, string expected) =>
+        Assert.Equal(expected, PeerAddress.Parse(text).ToString());
 
     [Theory]
     [InlineData("127.0.0.01:9000", "udp://127.0.0.1:9000")]
@@ -48,7 +49,8 @@ public sealed class PeerAddressSpec
     [InlineData("unix:/run/.")]
     [InlineData("unix:/a\nb")]
     [InlineData("unix:\0abstract")]
-    [InlineData("unix:/0123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789012345678")]
+    [InlineData(
+        "unix:/0123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789012345678")]
     public void Invalid_addresses_are_refused(string? text) => Assert.False(PeerAddress.TryParse(text, out _));
 
     [Fact]

@@ -34,7 +34,8 @@ public sealed class OptionsSpec
 
     private static IEnumerable<string> OptionsOf(Command command, string path) =>
     [
-        .. command.Options.Where(o => _numbers.Contains(Nullable.GetUnderlyingType(o.ValueType) ?? o.ValueType)).Select(o => path + o.Name),
+        .. command.Options.Where(o => _numbers.Contains(Nullable.GetUnderlyingType(o.ValueType) ?? o.ValueType)).Select(o =>
+            path + o.Name),
         .. command.Subcommands.SelectMany(c => OptionsOf(c, $"{path}{c.Name} ")),
     ];
 }

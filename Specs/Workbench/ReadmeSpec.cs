@@ -37,7 +37,8 @@ public sealed class ReadmeSpec
     [Fact]
     public void The_script_knows_all_verbs()
     {
-        var files = Directory.GetFiles(Path.Combine(Readme.Repository, "Hosts", "Workbench"), "*Command.cs", SearchOption.AllDirectories);
+        var files = Directory.GetFiles(
+            Path.Combine(Readme.Repository, "Hosts", "Workbench"), "*Command.cs", SearchOption.AllDirectories);
 
         Assert.All(WorkbenchVerbs.Create(), verb =>
             Assert.Contains($"{verb.Name}command.cs", files.Select(file => Path.GetFileName(file).ToLowerInvariant())));

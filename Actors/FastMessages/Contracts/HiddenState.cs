@@ -5,9 +5,12 @@ namespace ActorUdp.FastMessages.Contracts;
 /// <summary>Finds what a message would lose.</summary>
 internal static class HiddenState
 {
-    private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+    private const BindingFlags Declared =
+        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    /// <summary>Returns a field of a type whose value isn't the one of a member that messages contain; null: there is none.</summary>
+    /// <summary>
+    /// Returns a field of a type whose value isn't the one of a member that messages contain; null: there is none.
+    /// </summary>
     /// <param name="type">The type.</param>
     /// <param name="written">The properties and fields that messages contain, or that the application ignores.</param>
     public static FieldInfo? Find(Type type, IReadOnlyCollection<MemberInfo> written)
@@ -18,7 +21,8 @@ internal static class HiddenState
             {
                 var name = PropertyOf(field);
                 if (!written.Any(member => member.DeclaringType == declaring && (member is PropertyInfo property
-                    ? name.Equals(property.Name, StringComparison.OrdinalIgnoreCase) && property.PropertyType.IsAssignableFrom(field.FieldType)
+                    ? name.Equals(property.Name, StringComparison.OrdinalIgnoreCase)
+                        && property.PropertyType.IsAssignableFrom(field.FieldType)
                     : member.Name == field.Name)))
                 {
                     return field;

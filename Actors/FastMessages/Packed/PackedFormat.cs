@@ -19,7 +19,9 @@ internal sealed class PackedFormat<T> : MessageFormat
 
     /// <param name="actors">References to actors.</param>
     /// <param name="formats">Has the node's settings for JSON; null: there are none.</param>
-    /// <exception cref="UnfitTypeException">The type can contain itself, or something that can't be sent without a loss.</exception>
+    /// <exception cref="UnfitTypeException">
+    /// The type can contain itself, or something that can't be sent without a loss.
+    /// </exception>
     public PackedFormat(ActorPaths actors, FastFormats? formats)
         : base('P', typeof(T))
     {

@@ -17,7 +17,8 @@ internal sealed class CollectionFormatter<T> : IMessagePackFormatter<T?>
     private readonly IObjectFormatter?[] _formatters;
 
     public CollectionFormatter() =>
-        _formatters = [.. _types.Select(type => type is null ? null : (IObjectFormatter)Activator.CreateInstance(typeof(ObjectFormatter<>).MakeGenericType(type))!)];
+        _formatters = [.. _types.Select(type =>
+            type is null ? null : (IObjectFormatter)Activator.CreateInstance(typeof(ObjectFormatter<>).MakeGenericType(type))!)];
 
     /// <inheritdoc/>
     public void Serialize(ref MessagePackWriter writer, T? value, MessagePackSerializerOptions options)
@@ -71,7 +72,9 @@ internal sealed class ObjectFormatter<T> : IObjectFormatter
 {
     private readonly IMessagePackFormatter<T> _formatter = RecordResolver.Instance.GetFormatter<T>()!;
 
-    public void Write(ref MessagePackWriter writer, object value, MessagePackSerializerOptions options) => _formatter.Serialize(ref writer, (T)value, options);
+    public void Write(ref MessagePackWriter writer, object value, MessagePackSerializerOptions options) =>
+        _formatter.Serialize(ref writer, (T)value, options);
 
-    public object? Read(ref MessagePackReader reader, MessagePackSerializerOptions options) => _formatter.Deserialize(ref reader, options);
+    public object? Read(ref MessagePackReader reader, MessagePackSerializerOptions options) =>
+        _formatter.Deserialize(ref reader, options);
 }

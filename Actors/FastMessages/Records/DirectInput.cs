@@ -11,8 +11,8 @@ namespace ActorUdp.FastMessages.Records;
 
 /// <summary>
 /// Reads names and the usual values straight from a message's array, which is faster than with a <see cref="MessagePackReader"/>.
-/// A method that returns false has read nothing, and the reader then decides. It is a local variable of generated code, and its methods
-/// are inlined, so that the position stays in registers.
+/// A method that returns false has read nothing, and the reader then decides. It is a local variable of generated code, and its
+/// methods are inlined, so that the position stays in registers.
 /// </summary>
 internal ref struct DirectInput(ReadOnlySpan<byte> source)
 {
@@ -29,7 +29,8 @@ internal ref struct DirectInput(ReadOnlySpan<byte> source)
     /// <remarks>.NET's own search would take the method for an <see cref="int"/> for a <see cref="uint"/>.</remarks>
     public static MethodInfo? ReaderOf(Type type) => Array.Find(
         typeof(DirectInput).GetMethods(),
-        method => method.Name == nameof(TryRead) && method.GetParameters()[0].ParameterType.GetElementType() == UnderlyingTypeOf(type));
+        method =>
+            method.Name == nameof(TryRead) && method.GetParameters()[0].ParameterType.GetElementType() == UnderlyingTypeOf(type));
 
     /// <summary>Continues where the reader of a message is.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
@@ -76,7 +77,8 @@ internal ref struct DirectInput(ReadOnlySpan<byte> source)
     public bool TryRead(out double value)
     {
         value = 0;
-        return _rest is [MessagePackCode.Float64, .. var number] && BinaryPrimitives.TryReadDoubleBigEndian(number, out value) && Take(9);
+        return _rest is [MessagePackCode.Float64, .. var number]
+            && BinaryPrimitives.TryReadDoubleBigEndian(number, out value) && Take(9);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -104,14 +106,16 @@ internal ref struct DirectInput(ReadOnlySpan<byte> source)
     {
         var (head, length) = rest switch
         {
-            [>= MessagePackCode.MinFixStr and <= MessagePackCode.MaxFixStr and var code, ..] => (1, code - MessagePackCode.MinFixStr),
+            [>= MessagePackCode.MinFixStr and <= MessagePackCode.MaxFixStr and var code, ..] =>
+                (1, code - MessagePackCode.MinFixStr),
             [MessagePackCode.Str8, var count, ..] => (2, count),
             _ => (0, 0),
         };
         if (head == 0 || head + length > rest.Length)
             return (null, rest is [MessagePackCode.Nil, ..] ? 1 : 0);
         var bytes = rest.Slice(head, length);
-        return (UnescapedText.IsAscii(rest[head..], length) ? UnescapedText.Create(bytes) : Encoding.UTF8.GetString(bytes), head + length);
+        return (UnescapedText.IsAscii(rest[head..], length) ? UnescapedText.Create(bytes) : Encoding.UTF8.GetString(bytes),
+            head + length);
     }
 
     /// <summary>The length is 0 if something else is next.</summary>

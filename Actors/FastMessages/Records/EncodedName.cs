@@ -3,7 +3,9 @@ using System.Runtime.Intrinsics;
 
 namespace ActorUdp.FastMessages.Records;
 
-/// <summary>The encoded name of a member. Most fit into one vector, which is copied or compared without a call. Immutable.</summary>
+/// <summary>
+/// The encoded name of a member. Most fit into one vector, which is copied or compared without a call. Immutable.
+/// </summary>
 internal sealed class EncodedName(byte[] bytes)
 {
     // The bytes of a vector.
@@ -12,7 +14,8 @@ internal sealed class EncodedName(byte[] bytes)
     private readonly Vector128<byte> _start = Vector128.Create((byte[])[.. bytes, .. new byte[Short]]);
 
     // Selects the bytes of the vector that belong to the name.
-    private readonly Vector128<byte> _mask = Vector128.LessThan(Vector128<byte>.Indices, Vector128.Create((byte)Math.Min(bytes.Length, Short)));
+    private readonly Vector128<byte> _mask =
+        Vector128.LessThan(Vector128<byte>.Indices, Vector128.Create((byte)Math.Min(bytes.Length, Short)));
 
     public int Length { get; } = bytes.Length;
 

@@ -9,8 +9,9 @@ using MessagePack.Internal;
 namespace ActorUdp.FastMessages.Records;
 
 /// <summary>
-/// The generated code for a <i>flat</i> class: one whose members are all simple values. It handles a whole object in one call, or gives
-/// up, and the <see cref="RecordFormatter{T}"/> then begins again. No code of the application has run in that case. Thread-safe.
+/// The generated code for a <i>flat</i> class: one whose members are all simple values. It handles a whole object in one call, or
+/// gives up, and the <see cref="RecordFormatter{T}"/> then begins again. No code of the application has run in that case.
+/// Thread-safe.
 /// </summary>
 /// <param name="TryWrite">Returns the length; 0: it has given up.</param>
 /// <param name="TryRead">Returns null if it has given up.</param>
@@ -53,7 +54,8 @@ internal sealed record FlatCode<T>(FlatCode<T>.Writer TryWrite, FlatCode<T>.Read
             var type = DirectInput.UnderlyingTypeOf(member.Type);
             var write = typeof(FlatOutput).GetMethod(nameof(FlatOutput.TryWrite), [type])!;
             steps.Add(Expression.Call(output, nameof(FlatOutput.TryWriteName), null, Expression.Constant(name)));
-            steps.Add(Expression.Call(output, write, Expression.Convert(Expression.MakeMemberAccess(value, member.Member), type)));
+            steps.Add(
+                Expression.Call(output, write, Expression.Convert(Expression.MakeMemberAccess(value, member.Member), type)));
         }
         var begin = Expression.Assign(output, Expression.New(typeof(FlatOutput).GetConstructors()[0], target));
         var written = Expression.Property(output, nameof(FlatOutput.Written));
@@ -66,7 +68,8 @@ internal sealed record FlatCode<T>(FlatCode<T>.Writer TryWrite, FlatCode<T>.Read
         var source = Expression.Parameter(typeof(ReadOnlySpan<byte>));
         var length = Expression.Parameter(typeof(int).MakeByRefType());
         var input = Expression.Variable(typeof(DirectInput));
-        ParameterExpression[] read = [.. members.Select(member => Expression.Variable(DirectInput.UnderlyingTypeOf(member.Type)))];
+        ParameterExpression[] read =
+            [.. members.Select(member => Expression.Variable(DirectInput.UnderlyingTypeOf(member.Type)))];
         List<Expression> steps = [];
         for (var i = 0; i < members.Length; i++)
         {
@@ -78,7 +81,8 @@ internal sealed record FlatCode<T>(FlatCode<T>.Writer TryWrite, FlatCode<T>.Read
         var create = RecordCreation.Of(typeof(T), constructor, members, values, isFound);
         var begin = Expression.Assign(input, Expression.New(typeof(DirectInput).GetConstructors()[0], source));
         var end = Expression.Assign(length, Expression.Property(input, nameof(DirectInput.Consumed)));
-        var body = Expression.Condition(steps.Aggregate(Expression.AndAlso), Expression.Block(end, create), Expression.Default(typeof(T)));
+        var body = Expression.Condition(
+            steps.Aggregate(Expression.AndAlso), Expression.Block(end, create), Expression.Default(typeof(T)));
         return Expression.Lambda<Reader>(Expression.Block([input, .. read], begin, body), source, length).Compile();
     }
 }
@@ -90,20 +94,27 @@ internal static class RecordCreation
     /// <param name="constructor">Null for the default value of a struct.</param>
     /// <param name="members">The members in messages.</param>
     /// <param name="values">Their values.</param>
-    /// <param name="isFound">Whether each is in the message. If not, it keeps the value that the constructor has given it.</param>
+    /// <param name="isFound">
+    /// Whether each is in the message. If not, it keeps the value that the constructor has given it.
+    /// </param>
     public static Expression Of(
-        Type type, ConstructorInfo? constructor, RecordMember[] members, IReadOnlyList<Expression> values, IReadOnlyList<Expression> isFound)
+        Type type, ConstructorInfo? constructor, RecordMember[] members,
+        IReadOnlyList<Expression> values, IReadOnlyList<Expression> isFound)
     {
         var result = Expression.Variable(type, "result");
-        var created = constructor is null ? Expression.New(type) : Expression.New(constructor, constructor.GetParameters().Select(Argument));
+        var created = constructor is null
+            ? Expression.New(type)
+            : Expression.New(constructor, constructor.GetParameters().Select(Argument));
         var setters = members.Index().Where(member => member.Item.IsSet).Select(member => Expression.IfThen(
-            isFound[member.Index], Expression.Assign(Expression.MakeMemberAccess(result, member.Item.Member), values[member.Index])));
+            isFound[member.Index],
+            Expression.Assign(Expression.MakeMemberAccess(result, member.Item.Member), values[member.Index])));
         var repairs = members.Index().Where(member => member.Item.Changed is not null).Select(member => Expression.IfThen(
             isFound[member.Index], Keep(result, member.Item, values[member.Index])));
         return Expression.Block([result], [Expression.Assign(result, created), .. setters, .. repairs, result]);
 
         Expression Argument(ParameterInfo parameter) =>
-            Expression.Convert(values[Array.FindIndex(members, member => member.Parameter == parameter.Position)], parameter.ParameterType);
+            Expression.Convert(
+                values[Array.FindIndex(members, member => member.Parameter == parameter.Position)], parameter.ParameterType);
     }
 
     /// <summary>Creates the code that undoes what a constructor or a setter has made of a value.</summary>

@@ -10,8 +10,9 @@ using MessagePack;
 namespace ActorUdp.FastMessages.Records;
 
 /// <summary>
-/// Writes the values that <see cref="DirectInput"/> reads into one piece of memory, with the bytes of <see cref="MessagePackWriter"/>.
-/// A method returns false if there is too little room, or the value is unusual. All are inlined, so that the position stays in registers.
+/// Writes the values that <see cref="DirectInput"/> reads into one piece of memory, with the bytes of
+/// <see cref="MessagePackWriter"/>. A method returns false if there is too little room, or the value is unusual. All are inlined,
+/// so that the position stays in registers.
 /// </summary>
 internal ref struct FlatOutput(Span<byte> target)
 {
@@ -70,7 +71,8 @@ internal ref struct FlatOutput(Span<byte> target)
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryWrite(double value) =>
-        Room > 0 && BinaryPrimitives.TryWriteDoubleBigEndian(_rest[1..], value) && TryWriteCode(MessagePackCode.Float64, sizeof(double));
+        Room > 0 && BinaryPrimitives.TryWriteDoubleBigEndian(_rest[1..], value)
+        && TryWriteCode(MessagePackCode.Float64, sizeof(double));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryWrite(decimal value) => TryWriteMemory(value);
@@ -91,7 +93,8 @@ internal ref struct FlatOutput(Span<byte> target)
     public bool TryWriteShort(string value)
     {
         var fits = value.Length <= MessagePackRange.MaxFixStringLength && value.Length < Room;
-        return fits && UnescapedText.TryCopyUnescaped(value, _rest[1..]) && TryWriteCode((byte)(MessagePackCode.MinFixStr + value.Length), value.Length);
+        return fits && UnescapedText.TryCopyUnescaped(value, _rest[1..])
+            && TryWriteCode((byte)(MessagePackCode.MinFixStr + value.Length), value.Length);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -5,8 +5,8 @@ using MessagePack.Formatters;
 namespace ActorUdp.FastMessages.Records;
 
 /// <summary>
-/// An object whose type isn't that of its member. Its format precedes it: the manifest, or if the message already contains that, its position among
-/// all of them.
+/// An object whose type isn't that of its member. Its format precedes it: the manifest, or if the message already contains that,
+/// its position among all of them.
 /// </summary>
 internal static class InnerMessage
 {
@@ -17,7 +17,10 @@ internal static class InnerMessage
         var format = state.Problem is null ? state.Formats?.FormatOfPart(type) : null;
         if (format is null)
         {
-            state.Fail(value, $"contains {type} where {declared} is declared, and {MessageSelection.Key} doesn't select that type, or it doesn't fit itself");
+            state.Fail(
+                value,
+                $"contains {type} where {declared} is declared, and {MessageSelection.Key} doesn't select that type, "
+                    + "or it doesn't fit itself");
             writer.WriteNil();
             return;
         }

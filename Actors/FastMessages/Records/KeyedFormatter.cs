@@ -5,8 +5,8 @@ using MessagePack.Formatters;
 namespace ActorUdp.FastMessages.Records;
 
 /// <summary>
-/// The formatter of sets and dictionaries. A comparer that the application has chosen would be lost. One that occurs twice in a message arrives as one, as
-/// with Akka's default serializer.
+/// The formatter of sets and dictionaries. A comparer that the application has chosen would be lost. One that occurs twice in a
+/// message arrives as one, as with Akka's default serializer.
 /// </summary>
 /// <typeparam name="T">The type of collection.</typeparam>
 /// <param name="inner">Writes and reads the content.</param>

@@ -102,12 +102,14 @@ internal sealed class RecordFormat<T> : MessageFormat, IPayloadReader
         _formatter.Serialize(ref writer, (T)value, options);
 
     /// <inheritdoc/>
-    public override object? Read(ref MessagePackReader reader, MessagePackSerializerOptions options) => _formatter.Deserialize(ref reader, options);
+    public override object? Read(ref MessagePackReader reader, MessagePackSerializerOptions options) =>
+        _formatter.Deserialize(ref reader, options);
 
     /// <inheritdoc/>
     public override bool Understands(string schema) => _schema.Understands(schema);
 
     /// <inheritdoc/>
     protected override string? ChangedMember(object message, object other) => RecordShape.Of(typeof(T)).Members
-        .FirstOrDefault(member => (member.Type.IsValueType || member.Type == typeof(string)) && !Equals(member.Get(message), member.Get(other)))?.Name;
+        .FirstOrDefault(member =>
+            (member.Type.IsValueType || member.Type == typeof(string)) && !Equals(member.Get(message), member.Get(other)))?.Name;
 }

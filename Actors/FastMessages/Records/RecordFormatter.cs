@@ -6,14 +6,16 @@ using MessagePack.Formatters;
 namespace ActorUdp.FastMessages.Records;
 
 /// <summary>
-/// Writes an object as a map from the names of its members to their values, as an <see cref="InnerMessage"/> if its type is derived, or as the
-/// number of an earlier object. The code is generated once for each type. Thread-safe.
+/// Writes an object as a map from the names of its members to their values, as an <see cref="InnerMessage"/> if its type is
+/// derived, or as the number of an earlier object. The code is generated once for each type. Thread-safe.
 /// </summary>
 /// <typeparam name="T">A type that has a <see cref="RecordShape"/>.</typeparam>
 internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
 {
-    private static readonly ParameterExpression _writer = Expression.Parameter(typeof(MessagePackWriter).MakeByRefType(), "writer");
-    private static readonly ParameterExpression _reader = Expression.Parameter(typeof(MessagePackReader).MakeByRefType(), "reader");
+    private static readonly ParameterExpression _writer =
+        Expression.Parameter(typeof(MessagePackWriter).MakeByRefType(), "writer");
+    private static readonly ParameterExpression _reader =
+        Expression.Parameter(typeof(MessagePackReader).MakeByRefType(), "reader");
     private static readonly ParameterExpression _options = Expression.Parameter(typeof(MessagePackSerializerOptions), "options");
 
     private readonly bool _mayBeDerived = !typeof(T).IsValueType && !typeof(T).IsSealed;
@@ -88,11 +90,13 @@ internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
     private static Write CreateWrite(RecordMember[] members, MemberNames names)
     {
         var value = Expression.Parameter(typeof(T), "value");
-        List<Expression> body = [Expression.Call(_writer, nameof(MessagePackWriter.WriteMapHeader), null, Expression.Constant(members.Length))];
+        List<Expression> body =
+            [Expression.Call(_writer, nameof(MessagePackWriter.WriteMapHeader), null, Expression.Constant(members.Length))];
         for (var i = 0; i < members.Length; i++)
         {
             Expression member = Expression.MakeMemberAccess(value, members[i].Member);
-            body.Add(Expression.Call(typeof(DirectOutput), nameof(DirectOutput.WriteName), null, _writer, Expression.Constant(names[i])));
+            body.Add(Expression.Call(
+                typeof(DirectOutput), nameof(DirectOutput.WriteName), null, _writer, Expression.Constant(names[i])));
             body.Add(WriteValue(member));
         }
         return Expression.Lambda<Write>(Expression.Block(body), _writer, value, _options).Compile();
@@ -119,15 +123,19 @@ internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
         ParameterExpression[] found = [.. members.Select(member => Expression.Variable(typeof(bool)))];
         SwitchCase[] cases = [.. members.Select((member, i) => Expression.SwitchCase(
             Expression.Block(
-                typeof(void), Expression.Assign(values[i], ReadValue(member.Type)), Expression.Assign(found[i], Expression.Constant(true))),
+                typeof(void),
+                Expression.Assign(values[i], ReadValue(member.Type)),
+                Expression.Assign(found[i], Expression.Constant(true))),
             Expression.Constant(i)))];
         var end = Expression.Label();
         Expression next = Expression.Block(
-            Expression.IfThen(Expression.LessThan(Expression.PreDecrementAssign(left), Expression.Constant(0)), Expression.Break(end)),
+            Expression.IfThen(
+                Expression.LessThan(Expression.PreDecrementAssign(left), Expression.Constant(0)), Expression.Break(end)),
             Expression.Assign(index, Expression.Call(Expression.Constant(names), nameof(MemberNames.Read), null, _reader, index)),
             cases.Length == 0
                 ? Expression.Call(_reader, nameof(MessagePackReader.Skip), null)
-                : Expression.Switch(typeof(void), index, Expression.Call(_reader, nameof(MessagePackReader.Skip), null), null, cases));
+                : Expression.Switch(
+                    typeof(void), index, Expression.Call(_reader, nameof(MessagePackReader.Skip), null), null, cases));
 
         List<Expression> body =
         [
@@ -140,12 +148,16 @@ internal sealed class RecordFormatter<T> : IMessagePackFormatter<T?>, IPrepared
         return Expression.Lambda<Read>(Expression.Block([left, index, .. values, .. found], body), _reader, _options).Compile();
     }
 
-    /// <summary>Reads members for as long as they are in this version's order. The loop behind it reads those that are left.</summary>
-    private static BlockExpression ReadInOrder(MemberNames names, ParameterExpression left, ParameterExpression[] values, ParameterExpression[] found)
+    /// <summary>
+    /// Reads members for as long as they are in this version's order. The loop behind it reads those that are left.
+    /// </summary>
+    private static BlockExpression ReadInOrder(
+        MemberNames names, ParameterExpression left, ParameterExpression[] values, ParameterExpression[] found)
     {
         var input = Expression.Variable(typeof(DirectInput), "input");
         var end = Expression.Label();
-        Expression takeOver = Expression.Assign(input, Expression.Call(typeof(DirectInput), nameof(DirectInput.TakeOver), null, _reader, _options));
+        Expression takeOver = Expression.Assign(
+            input, Expression.Call(typeof(DirectInput), nameof(DirectInput.TakeOver), null, _reader, _options));
         Expression handBack = Expression.Call(input, nameof(DirectInput.HandBack), null, _reader);
         List<Expression> body = [takeOver];
         foreach (var (i, value) in values.Index())

@@ -5,7 +5,8 @@ using MessagePack;
 namespace ActorUdp.FastMessages.Records;
 
 /// <summary>
-/// Options for messages from nodes that aren't trusted, and what is known about the message that is written or read. Owned by one thread.
+/// Options for messages from nodes that aren't trusted, and what is known about the message that is written or read.
+/// Owned by one thread.
 /// </summary>
 internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
 {
@@ -25,7 +26,8 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
     private long _longest;
 
     private RecordOptions(ActorPaths actors, FastFormats? formats)
-        : base(Standard.WithResolver(RecordResolver.Instance).WithSecurity(RecordSecurity.Instance)) => (Actors, Formats) = (actors, formats);
+        : base(Standard.WithResolver(RecordResolver.Instance).WithSecurity(RecordSecurity.Instance)) =>
+        (Actors, Formats) = (actors, formats);
 
     public ActorPaths Actors { get; }
 
@@ -50,7 +52,9 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
     /// <summary>Returns this thread's options. While they are in use, another message gets others.</summary>
     public static RecordOptions Rent(ActorPaths actors, FastFormats? formats)
     {
-        var options = _idle is { } idle && ReferenceEquals(idle.Formats, formats) && ReferenceEquals(idle.Actors, actors) ? idle : new RecordOptions(actors, formats);
+        var options = _idle is { } idle && ReferenceEquals(idle.Formats, formats) && ReferenceEquals(idle.Actors, actors)
+            ? idle
+            : new RecordOptions(actors, formats);
         _idle = null;
         var maximum = actors.Encoder?.MaximumMessage ?? int.MaxValue;
         options._longest = Math.Min(maximum, SizeLimit.LongestWritten(maximum));
@@ -80,8 +84,11 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
     /// <summary>Says which member of an object contains what can't be written, if the object itself does.</summary>
     public void Locate(object container, IEnumerable<RecordMember> members)
     {
-        if (Locates && _unfit is { } unfit && members.FirstOrDefault(member => Equals(member.Get(container), unfit)) is { } member)
+        if (Locates && _unfit is { } unfit
+            && members.FirstOrDefault(member => Equals(member.Get(container), unfit)) is { } member)
+        {
             (Problem, _unfit) = ($"{container.GetType().Name}.{member.Name} {Problem}", null);
+        }
     }
 
     /// <summary>Begins an object. If the message already contains it, writes only its number.</summary>
@@ -123,7 +130,10 @@ internal sealed class RecordOptions : MessagePackSerializerOptions, IDisposable
 
     public void Ascend() => _around[--_depth].Value = null;
 
-    /// <summary>Begins and ends an object that contains no others. Returns false if <see cref="TryEnter"/> would, and changes nothing then.</summary>
+    /// <summary>
+    /// Begins and ends an object that contains no others. Returns false if <see cref="TryEnter"/> would, and changes nothing
+    /// then.
+    /// </summary>
     public bool TryAddFlat(object value) => Problem is null && _depth < MaximumDepth && _written.FindOrAdd(value) == 0;
 
     /// <summary>An object was read.</summary>

@@ -29,11 +29,14 @@ internal sealed class RecordResolver : IFormatterResolver
 
     public static RecordResolver Instance { get; } = new();
 
-    /// <summary>Generates the code for a type. Call it for all types inside a message before the first one is written or read.</summary>
+    /// <summary>
+    /// Generates the code for a type. Call it for all types inside a message before the first one is written or read.
+    /// </summary>
     public static void Prepare(Type type) => (FormatterOf(type) as IPrepared)?.Prepare();
 
     public static object FormatterOf(Type type) =>
-        typeof(RecordResolver).GetMethod(nameof(GetFormatter))!.MakeGenericMethod(type).Invoke(Instance, BindingFlags.DoNotWrapExceptions, null, null, null)!;
+        typeof(RecordResolver).GetMethod(nameof(GetFormatter))!.MakeGenericMethod(type)
+            .Invoke(Instance, BindingFlags.DoNotWrapExceptions, null, null, null)!;
 
     public IMessagePackFormatter<T>? GetFormatter<T>() => Cache<T>.Formatter;
 

@@ -57,13 +57,15 @@ internal sealed class RecordSchema
     };
 
     // The positions of collections without keys, of those that are sets, and of those with keys are in messages: CollectionsOf.
-    private static readonly Type[] _lists = [typeof(List<>), typeof(Queue<>), typeof(ImmutableArray<>), typeof(ImmutableList<>), typeof(ReadOnlyCollection<>)];
+    private static readonly Type[] _lists =
+        [typeof(List<>), typeof(Queue<>), typeof(ImmutableArray<>), typeof(ImmutableList<>), typeof(ReadOnlyCollection<>)];
     private static readonly Type[] _sets = [typeof(HashSet<>), typeof(ImmutableHashSet<>)];
     private static readonly Type[] _maps = [typeof(Dictionary<,>), typeof(SortedDictionary<,>), typeof(ImmutableDictionary<,>)];
 
     private static readonly HashSet<Type> _openCollections =
     [
-        typeof(IEnumerable<>), typeof(ICollection<>), typeof(IReadOnlyCollection<>), typeof(IList<>), typeof(IReadOnlyList<>), typeof(IImmutableList<>),
+        typeof(IEnumerable<>), typeof(ICollection<>), typeof(IReadOnlyCollection<>),
+        typeof(IList<>), typeof(IReadOnlyList<>), typeof(IImmutableList<>),
         typeof(ISet<>), typeof(IReadOnlySet<>), typeof(IImmutableSet<>),
         typeof(IDictionary<,>), typeof(IReadOnlyDictionary<,>), typeof(IImmutableDictionary<,>),
     ];
@@ -93,13 +95,16 @@ internal sealed class RecordSchema
     public HashSet<Type> Objects { get; } = [];
 
     /// <summary>Whether messages contain sets or dictionaries.</summary>
-    public bool HasKeyedMembers => _kinds.Values.Any(kind => kind.EndsWith("set", StringComparison.Ordinal) || kind.EndsWith("map", StringComparison.Ordinal));
+    public bool HasKeyedMembers => _kinds.Values.Any(
+        kind => kind.EndsWith("set", StringComparison.Ordinal) || kind.EndsWith("map", StringComparison.Ordinal));
 
     /// <summary>Whether the type of a member's objects is only known at run time.</summary>
-    public static bool IsOpen(Type type) => type == typeof(object) || ((type.IsInterface || type.IsAbstract) && type != typeof(IActorRef));
+    public static bool IsOpen(Type type) =>
+        type == typeof(object) || ((type.IsInterface || type.IsAbstract) && type != typeof(IActorRef));
 
     /// <summary>Whether a member is declared as an interface of collections.</summary>
-    public static bool IsOpenCollection(Type type) => type.IsInterface && type.IsGenericType && _openCollections.Contains(type.GetGenericTypeDefinition());
+    public static bool IsOpenCollection(Type type) =>
+        type.IsInterface && type.IsGenericType && _openCollections.Contains(type.GetGenericTypeDefinition());
 
     /// <summary>Whether a type is a value, or a collection whatever it contains, of .NET or Akka.</summary>
     public static bool IsCommon(Type type) => type == typeof(object)
@@ -126,7 +131,8 @@ internal sealed class RecordSchema
         var arguments = declared.GetGenericArguments();
         return arguments.Length == 2
             ? [.. _maps.Select(Make)]
-            : [.. _lists.Select(Make), .. _sets.Select(definition => IsSafeKey(arguments[0]) ? Make(definition) : null), Fitting(arguments[0].MakeArrayType())];
+            : [.. _lists.Select(Make), .. _sets.Select(
+                definition => IsSafeKey(arguments[0]) ? Make(definition) : null), Fitting(arguments[0].MakeArrayType())];
 
         Type? Make(Type definition) => Fitting(definition.MakeGenericType(arguments));
 
@@ -189,7 +195,8 @@ internal sealed class RecordSchema
     private void AddCollection(Type type, string kind, string name)
     {
         var arguments = type.GetGenericArguments();
-        if ((kind.EndsWith("set", StringComparison.Ordinal) || kind.EndsWith("map", StringComparison.Ordinal)) && !IsSafeKey(arguments[0]))
+        if ((kind.EndsWith("set", StringComparison.Ordinal) || kind.EndsWith("map", StringComparison.Ordinal))
+            && !IsSafeKey(arguments[0]))
         {
             throw new UnfitTypeException(
                 $"{NameOf(name)} has keys of type {arguments[0]}, for which there is no hash code that other nodes can't attack");
@@ -253,7 +260,8 @@ internal sealed class RecordSchema
             : "any list";
     }
 
-    private static bool IsTuple(Type type) => type.IsAssignableTo(typeof(ITuple)) && type.GetGenericArguments().Length < 8 && IsOfFramework(type);
+    private static bool IsTuple(Type type) =>
+        type.IsAssignableTo(typeof(ITuple)) && type.GetGenericArguments().Length < 8 && IsOfFramework(type);
 
     private static bool IsOfFramework(Type type) => TrivialCode.IsOfDotNet(type) || ActorInternals.IsOfAkka(type);
 
@@ -261,5 +269,6 @@ internal sealed class RecordSchema
 
     // Those for which MessagePack has a hash code with a secret.
     private static bool IsSafeKey(Type type) => type.IsEnum
-        || type.IsPrimitive || type == typeof(string) || type == typeof(Guid) || type == typeof(DateTime) || type == typeof(DateTimeOffset);
+        || type.IsPrimitive || type == typeof(string) || type == typeof(Guid)
+        || type == typeof(DateTime) || type == typeof(DateTimeOffset);
 }

@@ -41,7 +41,8 @@ internal sealed record RecordShape(ConstructorInfo? Constructor, IReadOnlyList<R
         var hidden = HiddenState.Find(type, [.. written, .. StandardContracts.IgnoredOf(type)]);
         return hidden is null
             ? new RecordShape(constructor, members)
-            : throw new UnfitTypeException($"{type} would lose its field {hidden.Name}, for which there is no public member that can be set");
+            : throw new UnfitTypeException(
+                $"{type} would lose its field {hidden.Name}, for which there is no public member that can be set");
     }
 
     private static ConstructorInfo? ConstructorOf(Type type, JsonProperty[] properties)
@@ -55,7 +56,9 @@ internal sealed record RecordShape(ConstructorInfo? Constructor, IReadOnlyList<R
         if (type.IsValueType)
             return open.Length == 1 && properties.Any(property => !property.Writable) ? open[0] : null;
         return Array.Find(all, constructor => constructor.GetParameters().Length == 0)
-            ?? (open.Length == 1 ? open[0] : throw new UnfitTypeException($"{type} needs a constructor without parameters, or a single public one"));
+            ?? (open.Length == 1
+                ? open[0]
+                : throw new UnfitTypeException($"{type} needs a constructor without parameters, or a single public one"));
     }
 
     private static RecordMember MemberOf(Type type, JsonProperty property, ParameterInfo[] parameters)
@@ -69,7 +72,8 @@ internal sealed record RecordShape(ConstructorInfo? Constructor, IReadOnlyList<R
         };
 
         bool Fits(ParameterInfo candidate, StringComparison comparison) =>
-            string.Equals(candidate.Name, property.UnderlyingName, comparison) && candidate.ParameterType.IsAssignableFrom(property.PropertyType);
+            string.Equals(candidate.Name, property.UnderlyingName, comparison)
+            && candidate.ParameterType.IsAssignableFrom(property.PropertyType);
     }
 }
 
@@ -89,8 +93,10 @@ internal sealed record RecordMember(string Name, MemberInfo Member, Type Type, i
 
     /// <summary>Whether only the compiler has written the code that sets the member.</summary>
     public bool HasTrivialSetter => Member is FieldInfo { IsInitOnly: false }
-        || (IsSet && Member is PropertyInfo { SetMethod: { } setter } && setter.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false));
+        || (IsSet && Member is PropertyInfo { SetMethod: { } setter }
+            && setter.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false));
 
     /// <summary>Returns the member's value.</summary>
-    public object? Get(object instance) => Member is PropertyInfo property ? property.GetValue(instance) : ((FieldInfo)Member).GetValue(instance);
+    public object? Get(object instance) =>
+        Member is PropertyInfo property ? property.GetValue(instance) : ((FieldInfo)Member).GetValue(instance);
 }

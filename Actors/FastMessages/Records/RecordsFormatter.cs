@@ -10,7 +10,8 @@ namespace ActorUdp.FastMessages.Records;
 /// </summary>
 /// <param name="single">Has the flat code, and handles all other items.</param>
 [ExcludeFormatterFromSourceGeneratedResolver]
-internal sealed class RecordsFormatter<T>(RecordFormatter<T> single) : IMessagePackFormatter<List<T?>?>, IMessagePackFormatter<T?[]?>
+internal sealed class RecordsFormatter<T>(RecordFormatter<T> single)
+    : IMessagePackFormatter<List<T?>?>, IMessagePackFormatter<T?[]?>
     where T : class
 {
     // Enough for most items. The writer gives all the room that it has.

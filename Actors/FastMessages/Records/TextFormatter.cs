@@ -17,7 +17,8 @@ internal sealed class TextFormatter : IMessagePackFormatter<string?>
     }
 
     /// <inheritdoc/>
-    public void Serialize(ref MessagePackWriter writer, string? value, MessagePackSerializerOptions options) => Write(ref writer, value, options);
+    public void Serialize(ref MessagePackWriter writer, string? value, MessagePackSerializerOptions options) =>
+        Write(ref writer, value, options);
 
     /// <inheritdoc/>
     public string? Deserialize(ref MessagePackReader reader, MessagePackSerializerOptions options) => reader.ReadString();

@@ -93,7 +93,8 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             // After a restart, this actor wouldn't know which actors may still run, here and on removed members.
-            _context.Local.Log.Error(e, "Fast failover has failed to handle {MessageType}. It continues.", message.GetType().Name);
+            _context.Local.Log.Error(
+                e, "Fast failover has failed to handle {MessageType}. It continues.", message.GetType().Name);
         }
     }
 
@@ -253,7 +254,8 @@ internal sealed class FastFailover : UntypedActor, IWithTimers
             listeners[_beats = (_beats + 1) % listeners.Length].Watch.Send(new FailoverMessage.Beat(Me.Uid));
     }
 
-    private void Examine(KnownMember suspect, Suspicion<UniqueAddress> suspicion, VoteRound round, bool isTick, MonotonicNanos now)
+    private void Examine(
+        KnownMember suspect, Suspicion<UniqueAddress> suspicion, VoteRound round, bool isTick, MonotonicNanos now)
     {
         if (suspicion.IsContradicted)
             return;

@@ -29,7 +29,8 @@ internal sealed class FirstSeedCalls(LocalNode local, IPortChecker ports) : Unty
 
     protected override void OnReceive(object message)
     {
-        if (message is ClusterEvent.MemberRemoved { PreviousStatus: MemberStatus.Down } removed && removed.Member.Address == First)
+        if (message is ClusterEvent.MemberRemoved { PreviousStatus: MemberStatus.Down } removed
+            && removed.Member.Address == First)
         {
             _callsLeft = Calls;
             Timers.StartPeriodicTimer(Name, new Tick(), TimeSpan.FromSeconds(1));

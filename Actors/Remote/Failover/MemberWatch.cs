@@ -16,7 +16,8 @@ namespace ActorUdp.Remote.Failover;
 /// <param name="self">This node.</param>
 /// <param name="member">The member.</param>
 /// <param name="owner">The actor.</param>
-internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, UniqueAddress member, IActorRef owner) : IDisposable
+internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, UniqueAddress member, IActorRef owner)
+    : IDisposable
 {
     // The time between two attempts to open the connection. The first requests follow sooner: a new member ignores them until it
     // knows the cluster, and can't be proven to have ended until then.
@@ -229,11 +230,12 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
         var (_, tcp, ticket) = _target!.Value;
         var suspicion = Suspicion;
         IDisposable? opened = null;
-        _connection = opened = Core.Services.Environment.Network.IdleConnections.Open(tcp, ticket, member.Uid, state => Post(now =>
-        {
-            if (ReferenceEquals(_connection, opened))
-                OnConnection(state, suspicion, now);
-        }));
+        _connection = opened = Core.Services.Environment.Network.IdleConnections.Open(
+            tcp, ticket, member.Uid, state => Post(now =>
+            {
+                if (ReferenceEquals(_connection, opened))
+                    OnConnection(state, suspicion, now);
+            }));
     }
 
     /// <param name="state">What has happened.</param>

@@ -22,7 +22,8 @@ internal sealed class Succession(
 
     // How long Akka needs by itself to remove a member, without the seconds of its failure detector.
     private readonly long _stableAfter =
-        MonotonicNanos.ToNanos(context.Local.System.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after"));
+        MonotonicNanos.ToNanos(
+            context.Local.System.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after"));
 
     // The singleton managers that were answered, and when.
     private readonly Dictionary<ActorPath, MonotonicNanos> _startedEarly = [];

@@ -40,5 +40,6 @@ internal sealed class Filters(LocalNode local)
         }
     }
 
-    public void OnFault(MailboxFilter filter, Exception fault) => local.Checks.OnFault(HandOffInternals.Name, filter.Self.Path, fault);
+    public void OnFault(MailboxFilter filter, Exception fault) =>
+        local.Checks.OnFault(HandOffInternals.Name, filter.Self.Path, fault);
 }

@@ -27,7 +27,8 @@ internal sealed class LossReports(LocalNode local, LeaveBudget budget)
 
     /// <summary>A member hasn't said that its proxies hold their messages.</summary>
     public void OnUnconfirmed(IActorRef manager, Address member, long waited) => Report(
-        HandOffWait.Fence, manager.Path, shard: null, $"The singleton must move, but {member} hasn't confirmed its last messages", waited);
+        HandOffWait.Fence, manager.Path, shard: null,
+        $"The singleton must move, but {member} hasn't confirmed its last messages", waited);
 
     public void OnProxyFull(IActorRef proxy, int dropped) => local.Log.Warning(
         "{Recipient} hasn't found the next singleton, so messages may be lost. {Count} don't fit into its buffer, "
@@ -50,6 +51,7 @@ internal sealed class LossReports(LocalNode local, LeaveBudget budget)
         var period = SettingUnits.Format(local.Settings.GracePeriod);
         return local.Settings.IsGracePeriodSet
             ? $" This node has used the time that actor-udp.grace-period = {period} allows for its actors."
-            : $" This node has no time left to wait. Without actor-udp.grace-period, it assumes that it may live for {period} after SIGTERM.";
+            : " This node has no time left to wait. Without actor-udp.grace-period, "
+                + $"it assumes that it may live for {period} after SIGTERM.";
     }
 }

@@ -89,12 +89,13 @@ internal sealed class LosslessHandOff
     private static bool IsDeployed(ActorSystemImpl system, Props props, ActorPath path) =>
         props.RouterConfig is not Akka.Routing.NoRouter || system.Provider.Deployer.Lookup(path) is not null;
 
-    private Relay NewRelay(Props props, ActorPath path, FilteredActor kind) => new(_local, _members, _neighbours, props, path, kind)
-    {
-        Traces = _traces,
-        OnArmed = _armedRelays.Enqueue,
-        IsFinishingSingleton = actor => !_leave.IsReadyToExit && _singletons.ManagerOf(actor) is not null,
-    };
+    private Relay NewRelay(Props props, ActorPath path, FilteredActor kind) =>
+        new(_local, _members, _neighbours, props, path, kind)
+        {
+            Traces = _traces,
+            OnArmed = _armedRelays.Enqueue,
+            IsFinishingSingleton = actor => !_leave.IsReadyToExit && _singletons.ManagerOf(actor) is not null,
+        };
 
     private MailboxFilter NewFilter(FilteredActor kind, IActorRef actor, Relay? relay) => kind switch
     {

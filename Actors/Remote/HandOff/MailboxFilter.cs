@@ -128,7 +128,9 @@ internal abstract class MailboxFilter(Filters filters, IActorRef self)
     {
     }
 
-    /// <summary>Replaces <see cref="Passes"/> after a fault. It only removes the feature's own messages, and must not throw.</summary>
+    /// <summary>
+    /// Replaces <see cref="Passes"/> after a fault. It only removes the feature's own messages, and must not throw.
+    /// </summary>
     protected virtual bool PassesWhenBypassed(in Envelope envelope) => true;
 
     /// <summary>Whether the actor gets a message now.</summary>

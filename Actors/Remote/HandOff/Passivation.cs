@@ -23,7 +23,8 @@ internal sealed class Passivation
         _drain = new(now, HandOffLimits.Passivation);
 
         // The entity has asked to stop, so timers and stashes of idle actors don't count.
-        _tree = new(actor => ActorInternals.ChildrenOf(actor).Where(Counts), actor => ActorInternals.LoadOf(actor, skipsIdle: true));
+        _tree = new(
+            actor => ActorInternals.ChildrenOf(actor).Where(Counts), actor => ActorInternals.LoadOf(actor, skipsIdle: true));
     }
 
     public IActorRef Entity { get; }

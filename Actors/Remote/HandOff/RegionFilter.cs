@@ -6,7 +6,8 @@ namespace ActorUdp.Remote.HandOff;
 
 /// <summary>Connects a shard region or proxy with its <see cref="RegionHandOff{TMessage, TRegion}"/>.</summary>
 internal sealed class RegionFilter(
-    Filters filters, IActorRef region, Relay relay, Leave<IActorRef> leave, Membership members, Neighbours neighbours, RemotePeers peers,
+    Filters filters, IActorRef region, Relay relay, Leave<IActorRef> leave,
+    Membership members, Neighbours neighbours, RemotePeers peers,
     LossReports reports) : MailboxFilter(filters, region), IShardRegion<Envelope, IActorRef>
 {
     // The part of Akka's times that a region may use up.

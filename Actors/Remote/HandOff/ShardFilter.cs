@@ -8,7 +8,8 @@ namespace ActorUdp.Remote.HandOff;
 /// <c>PoisonPill</c> in the same way.
 /// </summary>
 internal sealed class ShardFilter(
-    Filters filters, IActorRef shard, Leave<IActorRef> leave, Membership members, Neighbours neighbours, UnfinishedWork unfinished,
+    Filters filters, IActorRef shard, Leave<IActorRef> leave, Membership members,
+    Neighbours neighbours, UnfinishedWork unfinished,
     LossReports reports) : MailboxFilter(filters, shard)
 {
     private const string Question = "actor-udp-passivation";
@@ -32,7 +33,9 @@ internal sealed class ShardFilter(
     /// <summary>Whether the shard has got <c>HandOff</c>. Any thread.</summary>
     public bool IsStopping => _isStopping;
 
-    /// <summary>Whether its callers have waited for the whole limit, and a stop message is still behind a backlog. Any thread.</summary>
+    /// <summary>
+    /// Whether its callers have waited for the whole limit, and a stop message is still behind a backlog. Any thread.
+    /// </summary>
     public bool IsStalled => _isStopping
         && Now.Value - _since >= HandOffLimits.Close
         && ActorInternals.ChildrenOf(Self).Any(entity => ActorInternals.LoadOf(entity) is { StopsInOrder: true, Queued: > 1 });

@@ -7,7 +7,8 @@ namespace ActorUdp.Remote.HandOff;
 /// Reports each entity, singleton or descendant that a hand-off stops with work left. Akka calls it after an actor's
 /// <c>PostStop</c>, before the mailbox becomes dead letters. Thread-safe.
 /// </summary>
-internal sealed class UnfinishedWork(LocalSingletons singletons, Membership members, LossReports reports) : ActorProducerPluginBase
+internal sealed class UnfinishedWork(LocalSingletons singletons, Membership members, LossReports reports)
+    : ActorProducerPluginBase
 {
     private readonly ConditionalWeakTable<IActorRef, UnfinishedWork> _passivated = [];
 
@@ -35,7 +36,8 @@ internal sealed class UnfinishedWork(LocalSingletons singletons, Membership memb
         if (messages + writes == 0 && !isInterrupted)
             return;
         var when = isInterrupted ? "in the middle of a handler" : "before it had finished";
-        var problem = $"{own.Self.Path.ToStringWithoutAddress()} was stopped {when} (unread messages: {messages}, open writes: {writes})";
+        var problem =
+            $"{own.Self.Path.ToStringWithoutAddress()} was stopped {when} (unread messages: {messages}, open writes: {writes})";
         reports.Report(HandOffWait.Drain, home, shard?.Id, problem, moves: moves);
     }
 }

@@ -55,8 +55,11 @@ internal sealed class BorrowedRoom(int bufferSize, Action<Envelope> drop)
     /// <summary>The region may have found a home for a shard.</summary>
     public void ForgetDelivered(RegionState region)
     {
-        while (_borrowers.TryPeek(out var oldest) && !ReferenceEquals(region.FirstBuffered(oldest.Shard), oldest.Envelope.Message))
+        while (_borrowers.TryPeek(out var oldest)
+            && !ReferenceEquals(region.FirstBuffered(oldest.Shard), oldest.Envelope.Message))
+        {
             _borrowers.Dequeue();
+        }
         _free = 0;
     }
 }

@@ -201,7 +201,8 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
     private string Describe(HoldingLimit limit) => limit switch
     {
         HoldingLimit.Time => $"It has reached its limit of {SettingUnits.Format(_holding.Longest)}, and passes them on.",
-        HoldingLimit.Buffer => $"It has reached its limit of {_bufferSize} messages (buffer-size), and passes the oldest ones on.",
+        HoldingLimit.Buffer =>
+            $"It has reached its limit of {_bufferSize} messages (buffer-size), and passes the oldest ones on.",
         _ => $"It has reached its limit of memory, {SettingUnits.Format(_holding.Memory.Limit)}, and passes the oldest ones on.",
     };
 
@@ -229,7 +230,9 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
         return _hasWork;
     }
 
-    /// <summary>No supervisor would see the fault, so it would end the process. The actor gets all held messages instead.</summary>
+    /// <summary>
+    /// No supervisor would see the fault, so it would end the process. The actor gets all held messages instead.
+    /// </summary>
     private void Bypass(Exception fault)
     {
         _isBypassed = true;
@@ -366,7 +369,10 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
         if (!_homes.IsActive)
             return;
         using (ExecutionContext.SuppressFlow())
-            _timer = _holding.Local.Clock.Provider.CreateTimer(_ => _self.Tell(Tick.Instance, ActorRefs.NoSender), null, _interval, _interval);
+        {
+            _timer = _holding.Local.Clock.Provider.CreateTimer(
+                _ => _self.Tell(Tick.Instance, ActorRefs.NoSender), null, _interval, _interval);
+        }
     }
 
     private sealed class Tick : IFilterMessage

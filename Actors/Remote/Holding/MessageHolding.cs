@@ -61,7 +61,8 @@ internal sealed class MessageHolding
     private CoordinatedShutdown Shutdown => field ??= CoordinatedShutdown.Get(Local.System);
 
     /// <summary>Whether a node holds messages. Without fast failover, no actor moves within the short wait.</summary>
-    public static bool IsOn(UdpSettings settings) => settings.HoldsMessagesLong || (settings.HoldMessages && settings.FastFailover);
+    public static bool IsOn(UdpSettings settings) =>
+        settings.HoldsMessagesLong || (settings.HoldMessages && settings.FastFailover);
 
     /// <summary>Adds a <see cref="HoldingQueue"/> to the mailbox of a region or proxy.</summary>
     public MailboxType Wrap(MailboxType mailbox, FilteredActor kind, Props props) =>

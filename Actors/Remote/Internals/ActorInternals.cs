@@ -78,8 +78,8 @@ internal static class ActorInternals
     /// <summary>Whether the end of its parent has stopped an actor while it awaited in the handler of a request.</summary>
     /// <param name="stopped">The actor.</param>
     /// <param name="treeEnds">
-    /// Whether its entity or singleton is being stopped. Then it is enough that the parent stops children. Akka does that before it
-    /// marks the parent as terminating, and so does an actor that waits for its children before it ends.
+    /// Whether its entity or singleton is being stopped. Then it is enough that the parent stops children. Akka does that before
+    /// it marks the parent as terminating, and so does an actor that waits for its children before it ends.
     /// </param>
     public static bool IsInterrupted(ActorCell stopped, bool treeEnds) => StatusOf(stopped.Mailbox!) >= Suspended
         && stopped.Parent is ActorRefWithCell { Underlying.ChildrenContainer: TerminatingChildrenContainer siblings }
@@ -170,7 +170,8 @@ internal static class ActorInternals
         && _assemblies.GetOrAdd(
             type.Assembly, static assembly => assembly.GetCustomAttribute<AssemblyCompanyAttribute>()?.Company == Company);
 
-    public static bool IsPersistent(Type actor) => Array.Exists(FieldsOf(actor), field => field.FieldType.IsAssignableTo(typeof(ICollection)));
+    public static bool IsPersistent(Type actor) =>
+        Array.Exists(FieldsOf(actor), field => field.FieldType.IsAssignableTo(typeof(ICollection)));
 
     /// <summary>Whether a type of message is neither Akka's nor ActorUdp's.</summary>
     public static bool IsOfApplication(Type type) =>
@@ -178,7 +179,8 @@ internal static class ActorInternals
 
     /// <summary>The fields of a type with stashes, or with the handlers that wait until their events are stored.</summary>
     public static IEnumerable<FieldInfo> KeepingFieldsOf(Type? type) => AllFieldsOf(type)
-        .Where(field => field.FieldType.IsAssignableTo(typeof(IStash)) || (field.Name == Handlers && IsOfAkka(field.DeclaringType!)));
+        .Where(field =>
+            field.FieldType.IsAssignableTo(typeof(IStash)) || (field.Name == Handlers && IsOfAkka(field.DeclaringType!)));
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Actor")]
     public static extern ActorBase? ActorOf(ActorCell cell);
@@ -192,7 +194,8 @@ internal static class ActorInternals
             .Any(field => field.FieldType.IsAssignableTo(type)),
         AkkaEntry.Persistence);
 
-    private static bool IsPersistent(IActorRef actor) => actor is ActorRefWithCell { Underlying.Props.Type: var type } && IsPersistent(type);
+    private static bool IsPersistent(IActorRef actor) =>
+        actor is ActorRefWithCell { Underlying.Props.Type: var type } && IsPersistent(type);
 
     /// <summary>The oldest message in an actor's stash. That of the application comes before that of Akka.Persistence.</summary>
     /// <param name="owner">An actor, or the stash of a persistent actor, which wraps those two.</param>
@@ -216,7 +219,8 @@ internal static class ActorInternals
         if (messages.First is not { } node)
             return null;
 
-        // UnstashAll gives a message a new place. But if one object is sent again and again, only its place tells it from the next.
+        // UnstashAll gives a message a new place. But if one object is sent again and again, only its place tells it from the
+        // next.
         var first = new StashedMessage(node.Value.Message, node.Value.Sender);
         var last = messages.Last?.Value;
         return first == new StashedMessage(last?.Message, last?.Sender) ? new(node, Sender: null) : first;
@@ -262,7 +266,8 @@ internal static class ActorInternals
 
     // From a field, because the property Timers is code of the application.
     private static object? TimersOf(ActorBase actor) => _timerFields
-        .GetOrAdd(actor.GetType(), static type => [.. AllFieldsOf(type).Where(field => field.FieldType == typeof(ITimerScheduler))])
+        .GetOrAdd(
+            actor.GetType(), static type => [.. AllFieldsOf(type).Where(field => field.FieldType == typeof(ITimerScheduler))])
         .Select(field => field.GetValue(actor))
         .FirstOrDefault(timers => timers?.GetType().FullName == Timers);
 

@@ -105,7 +105,8 @@ internal static class ExtractorInternals
     private static void DefineForwarder(TypeBuilder type, MethodInfo method, FieldInfo target, MethodInfo called)
     {
         Type[] parameters = [.. method.GetParameters().Select(parameter => parameter.ParameterType)];
-        var code = type.DefineMethod(method.Name, MethodAttributes.Public | MethodAttributes.Virtual, method.ReturnType, parameters)
+        var code = type.DefineMethod(
+            method.Name, MethodAttributes.Public | MethodAttributes.Virtual, method.ReturnType, parameters)
             .GetILGenerator();
         code.Emit(OpCodes.Ldarg_0);
         code.Emit(OpCodes.Ldfld, target);

@@ -3,7 +3,9 @@ using ActorUdp.Diagnostics;
 
 namespace ActorUdp.Remote.Internals;
 
-/// <summary>Checks the features that a node can do without, and remembers those that are off against its will. Thread-safe.</summary>
+/// <summary>
+/// Checks the features that a node can do without, and remembers those that are off against its will. Thread-safe.
+/// </summary>
 internal sealed class FeatureChecks(ILoggingAdapter log)
 {
     private readonly ConcurrentDictionary<string, Problem> _off = [];
@@ -22,7 +24,9 @@ internal sealed class FeatureChecks(ILoggingAdapter log)
         return false;
     }
 
-    /// <summary>A feature has thrown an exception in the mailbox of one of Akka's actors, and leaves that actor alone from now on.</summary>
+    /// <summary>
+    /// A feature has thrown an exception in the mailbox of one of Akka's actors, and leaves that actor alone from now on.
+    /// </summary>
     public void OnFault(string feature, ActorPath actor, Exception fault)
     {
         var text = $"{feature} has failed at {actor.ToStringWithoutAddress()} ({fault.GetType().Name}). "
@@ -34,7 +38,8 @@ internal sealed class FeatureChecks(ILoggingAdapter log)
     /// <summary>Says if Akka is newer than the one that this assembly was built with, which is the one of the specs.</summary>
     public void CompareVersions()
     {
-        var tested = typeof(FeatureChecks).Assembly.GetReferencedAssemblies().Single(name => name.Name == AkkaEntry.Core).Version!;
+        var tested =
+            typeof(FeatureChecks).Assembly.GetReferencedAssemblies().Single(name => name.Name == AkkaEntry.Core).Version!;
         var used = typeof(ActorSystem).Assembly.GetName().Version!;
         if (used <= tested)
             return;

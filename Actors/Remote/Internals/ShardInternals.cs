@@ -18,12 +18,15 @@ internal sealed class ShardInternals(Config config)
     public bool IsSharding(string path) => path.StartsWith(_guardian, StringComparison.Ordinal)
         && (path.IndexOf('/', _guardian.Length) < 0 || path.EndsWith(Coordinator, StringComparison.Ordinal));
 
-    /// <summary>Whether a path is below the guardian of sharding. Its next elements are the region, a shard and an entity.</summary>
+    /// <summary>
+    /// Whether a path is below the guardian of sharding. Its next elements are the region, a shard and an entity.
+    /// </summary>
     public bool IsBelowGuardian(string path) => path.StartsWith(_guardian, StringComparison.Ordinal);
 
     /// <summary>Whether a path is that of a region, of a proxy, or of an actor beside them.</summary>
-    public bool IsChildOfGuardian(ActorPath path) => path is { Depth: 3, Parent: { Parent.Name: RemotingInternals.Guardian } parent }
-        && _guardian.AsSpan()[(RemotingInternals.Guardian.Length + 2)..^1].SequenceEqual(parent.Name);
+    public bool IsChildOfGuardian(ActorPath path) =>
+        path is { Depth: 3, Parent: { Parent.Name: RemotingInternals.Guardian } parent }
+            && _guardian.AsSpan()[(RemotingInternals.Guardian.Length + 2)..^1].SequenceEqual(parent.Name);
 
     /// <summary>Whether a sender is a coordinator, or one of its children, which move the shards.</summary>
     public bool IsOfCoordinator(IActorRef? sender) => sender?.Path is { Depth: 5 or 6 } path

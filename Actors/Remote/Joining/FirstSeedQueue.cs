@@ -36,7 +36,8 @@ internal sealed class FirstSeedQueue(LocalNode local, SeedCheck check, WatchedSe
         {
             local.Log.Warning(
                 "This node no longer waits for the seed node {Node}. Its TCP port has accepted connections, but no node has "
-                    + "answered there. If a cluster runs there, this node starts a second one. Check that both use TLS or neither.",
+                    + "answered there. If a cluster runs there, this node starts a second one. "
+                    + "Check that both use TLS or neither.",
                 seed.Address);
         }
     }
@@ -83,9 +84,10 @@ internal sealed class FirstSeedQueue(LocalNode local, SeedCheck check, WatchedSe
         {
             _warnedAt = Now;
             local.Log.Warning(
-                "This node doesn't start a new cluster, because another seed node runs, but hasn't said whether it can be joined: "
-                    + "{Cause}. It tries again until that node answers, or has stopped. To start a separate cluster, "
-                    + "list only this node in akka.cluster.seed-nodes, or call Cluster.Join with its own address.",
+                "This node doesn't start a new cluster, because another seed node runs, "
+                    + "but hasn't said whether it can be joined: {Cause}. It tries again until that node answers, "
+                    + "or has stopped. To start a separate cluster, list only this node in akka.cluster.seed-nodes, "
+                    + "or call Cluster.Join with its own address.",
                 problem);
         }
         return true;

@@ -9,7 +9,8 @@ namespace ActorUdp.Remote.Joining;
 /// to the <see cref="SeedRule"/>. Thread-safe.
 /// </summary>
 internal sealed class WatchedSeed(
-    LocalNode local, IPortChecker ports, Func<Address, bool> isConnectedOverAkkaRemote, Address address, PeerAddress name) : IPeerObserver
+    LocalNode local, IPortChecker ports, Func<Address, bool> isConnectedOverAkkaRemote, Address address, PeerAddress name)
+    : IPeerObserver
 {
     private readonly Lock _lock = new();
     private readonly SeedRule _rule = new(local.HasTcp, local.Tls is not null, local.Timeouts.Answer + local.Timeouts.Gate);
@@ -65,12 +66,17 @@ internal sealed class WatchedSeed(
             _rule.OnAnswered();
     }
 
-    /// <summary>Anybody can claim an address, so the host must fit. A dialer without a name needs a port that may be its own.</summary>
+    /// <summary>
+    /// Anybody can claim an address, so the host must fit. A dialer without a name needs a port that may be its own.
+    /// </summary>
     public void OnRefused(RefusedDialer dialer)
     {
         using var locked = _lock.EnterScope();
-        if (dialer.Uid == local.Services.Uid || !IsHost(dialer.Host) || (dialer.Claimed is { } claimed ? claimed != name : _isPortClosed))
+        if (dialer.Uid == local.Services.Uid || !IsHost(dialer.Host)
+            || (dialer.Claimed is { } claimed ? claimed != name : _isPortClosed))
+        {
             return;
+        }
         OnLife(dialer.Uid, $"or another node on its host has dialed this node, which has refused it: {dialer.Text.TrimEnd('.')}");
         _refusal = _sign;
     }

@@ -108,7 +108,8 @@ internal sealed class LivenessLog(LocalNode local)
             { Pool.IsRecent: false } => "no thread pool is known to be blocked",
             _ when node.Member is { IsUnreachable: true } => "another member already suspects it",
             { Accepts: false } => "it doesn't accept this node as a member",
-            { } answer when delay >= Math.Min(answer.Patience, patience) => $"its heartbeats have been missing for {Seconds(delay)}",
+            { } answer when delay >= Math.Min(answer.Patience, patience) =>
+                $"its heartbeats have been missing for {Seconds(delay)}",
             _ => "its process no longer answers",
         };
         local.Log.Warning("{Node} is suspected in spite of {Setting}: {Reason}.", node.Address, Setting, why);

@@ -3,7 +3,9 @@ using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote.Liveness;
 
-/// <summary>Another member, or a node that remote death watch monitors. Guarded by the lock of <see cref="LivenessWatch"/>.</summary>
+/// <summary>
+/// Another member, or a node that remote death watch monitors. Guarded by the lock of <see cref="LivenessWatch"/>.
+/// </summary>
 internal sealed class ObservedNode(
     LocalNode local, RemotePeers peers, DepartedNodes departed, bool isTested, PeerAddress name, Address address)
 {
@@ -30,7 +32,9 @@ internal sealed class ObservedNode(
     /// <summary>Null if the cluster's heartbeats don't go to it, or the application has its own failure detector.</summary>
     public PatientDetector? ClusterDetector => _detectors.Find(detector => detector.Kind.IsOfCluster);
 
-    /// <summary>The link that carries its heartbeats. The port of a client that can't be dialed says nothing about its process.</summary>
+    /// <summary>
+    /// The link that carries its heartbeats. The port of a client that can't be dialed says nothing about its process.
+    /// </summary>
     public OutboundLink? Link => peers.Find(Address)?.StandIn?.Snapshot.Link ?? local.Outbound.Find(name);
 
     /// <summary>Whether it has closed its connection in an orderly shutdown.</summary>

@@ -7,7 +7,8 @@ namespace ActorUdp.Remote.Members;
 /// Connects to new members of the cluster before the first message to them, and publishes round-trip times. Ends this node if the
 /// others have removed it.
 /// </summary>
-internal sealed class ClusterPeers(ILoggingAdapter log, RemotePeers peers, Quarantines quarantines, ITestLinks? tests, FailedMembers failed)
+internal sealed class ClusterPeers(
+    ILoggingAdapter log, RemotePeers peers, Quarantines quarantines, ITestLinks? tests, FailedMembers failed)
     : UntypedActor, IWithTimers
 {
     private static readonly TimeSpan _interval = TimeSpan.FromSeconds(5);
@@ -24,7 +25,8 @@ internal sealed class ClusterPeers(ILoggingAdapter log, RemotePeers peers, Quara
 
     protected override void PreStart()
     {
-        _cluster.Subscribe(Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
+        _cluster.Subscribe(
+            Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
         Context.System.EventStream.Subscribe(Self, typeof(FailoverCompleted));
         Timers.StartPeriodicTimer(nameof(Tick), new Tick(), _interval);
     }
@@ -46,7 +48,10 @@ internal sealed class ClusterPeers(ILoggingAdapter log, RemotePeers peers, Quara
             case ClusterEvent.MemberRemoved removed:
                 OnRemoved(removed.Member.UniqueAddress);
                 break;
-            case ClusterEvent.IMemberEvent { Member: { Status: MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up } member }
+            case ClusterEvent.IMemberEvent
+            {
+                Member: { Status: MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up } member,
+            }
                 when !member.Address.Equals(_cluster.SelfAddress):
                 _added.Add(member.UniqueAddress);
                 AkkaLink.Post(peers.Of(member.Address), static (node, _) => node.ForgetRemoval());

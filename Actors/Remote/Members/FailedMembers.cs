@@ -141,7 +141,8 @@ internal sealed class FailedMembers(LocalNode local, Cluster cluster, Func<Addre
 
     private bool IsAwaited(Failure failure) => !failure.IsRemoved || Now < failure.Since + _margin;
 
-    private bool HasFailedOver(Failure failure) => _failovers.Exists(failover => failover.Member.Equals(failure.Member.UniqueAddress));
+    private bool HasFailedOver(Failure failure) =>
+        _failovers.Exists(failover => failover.Member.Equals(failure.Member.UniqueAddress));
 
     private bool IsOld(long time) => Now > time + _margin + Kept;
 

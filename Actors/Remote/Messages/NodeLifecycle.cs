@@ -147,7 +147,8 @@ internal sealed class NodeLifecycle(
             await Task.WhenAny(published.Task, Task.Delay(left > TimeSpan.Zero ? left : TimeSpan.Zero)).ConfigureAwait(false);
             TransportLog.Of(local.System).Warning(published.Task.IsCompleted
                 ? "The transport took too long to close its connections, or to publish its last events."
-                : "The transport's last events, log lines and dead letters aren't published yet. Check whether a subscriber blocks.");
+                : "The transport's last events, log lines and dead letters aren't published yet. "
+                    + "Check whether a subscriber blocks.");
         }
         core.Services.Losses.ReportLeft(TransportLog.Of(local.System));
         return Done.Instance;

@@ -7,7 +7,8 @@ namespace ActorUdp.Remote.Messages;
 /// remotely deployed actors have stopped only when the transport no longer needs the path.
 /// </summary>
 internal sealed class RemotingTerminatorRef(
-    Func<IActorRef?> findLifecycle, ActorSystemImpl system, Props props, MessageDispatcher dispatcher, IInternalActorRef supervisor,
+    Func<IActorRef?> findLifecycle, ActorSystemImpl system, Props props,
+    MessageDispatcher dispatcher, IInternalActorRef supervisor,
     ActorPath path)
     : LocalActorRef(
         system, props, dispatcher, system.Mailboxes.GetMailboxType(props, dispatcher.Configurator.Config), supervisor, path)
@@ -16,7 +17,8 @@ internal sealed class RemotingTerminatorRef(
     public static IInternalActorRef? TryCreate(
         Func<IActorRef?> findLifecycle, ActorSystemImpl system, Props props, IInternalActorRef supervisor, ActorPath path) =>
         RemotingInternals.IsTerminator(path)
-            ? new RemotingTerminatorRef(findLifecycle, system, props, system.Dispatchers.Lookup(props.Dispatcher), supervisor, path)
+            ? new RemotingTerminatorRef(
+                findLifecycle, system, props, system.Dispatchers.Lookup(props.Dispatcher), supervisor, path)
             : null;
 
     protected override void TellInternal(object message, IActorRef sender)

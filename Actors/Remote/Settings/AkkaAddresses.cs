@@ -10,15 +10,16 @@ internal static class AkkaAddresses
     {
         // Akka's addresses have a port, so that they can't be those of unix sockets.
         var host = WithoutBrackets(address.Host ?? "");
-        peer = string.IsNullOrWhiteSpace(host) || host.StartsWith(UnixEndPoint.Prefix, StringComparison.OrdinalIgnoreCase) || address.Port is not (> 0 and <= ushort.MaxValue)
+        peer = string.IsNullOrWhiteSpace(host) || host.StartsWith(UnixEndPoint.Prefix, StringComparison.OrdinalIgnoreCase)
+            || address.Port is not (> 0 and <= ushort.MaxValue)
             ? null
             : new PeerAddress(host, address.Port.Value);
         return peer is not null;
     }
 
     /// <summary>
-    /// Whether the answer to an <see cref="Identify"/> names an actor of another node. Otherwise there is none. With Akka's setting
-    /// <c>serialize-messages</c>, the answer then names the dead letters of this node.
+    /// Whether the answer to an <see cref="Identify"/> names an actor of another node. Otherwise there is none. With Akka's
+    /// setting <c>serialize-messages</c>, the answer then names the dead letters of this node.
     /// </summary>
     public static bool IsAtNode([NotNullWhen(true)] IActorRef? subject) => subject?.Path.Address.HasGlobalScope == true;
 

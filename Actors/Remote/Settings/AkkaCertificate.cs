@@ -45,7 +45,9 @@ internal sealed class AkkaCertificate
         {
             _key = "path";
             _find = Directory.Exists(path)
-                ? LookUp(TlsCertificateSource.FromFolder(path, Get("password") is { Length: > 0 } password ? password : null, Flags), isMutual)
+                ? LookUp(
+                    TlsCertificateSource.FromFolder(path, Get("password") is { Length: > 0 } password ? password : null, Flags),
+                    isMutual)
                 : ReadFile;
         }
     }
@@ -60,14 +62,16 @@ internal sealed class AkkaCertificate
     {
         "current-user" => StoreLocation.CurrentUser,
         "local-machine" => StoreLocation.LocalMachine,
-        string other => throw new ConfigurationException($"{_section}.store-location = \"{other}\": must be current-user or local-machine"),
+        string other =>
+            throw new ConfigurationException($"{_section}.store-location = \"{other}\": must be current-user or local-machine"),
     };
 
     private X509KeyStorageFlags Flags => _config.GetStringList($"{_section}.flags", []).Aggregate(
         X509KeyStorageFlags.DefaultKeySet,
-        (all, flag) => Enum.TryParse(flag.Replace("-", "", StringComparison.Ordinal), ignoreCase: true, out X509KeyStorageFlags one)
-            ? all | one
-            : throw new ConfigurationException($"{_section}.flags: there is no flag \"{flag}\""));
+        (all, flag) =>
+            Enum.TryParse(flag.Replace("-", "", StringComparison.Ordinal), ignoreCase: true, out X509KeyStorageFlags one)
+                ? all | one
+                : throw new ConfigurationException($"{_section}.flags: there is no flag \"{flag}\""));
 
     /// <summary>Finds the certificate, with its private key.</summary>
     /// <exception cref="ConfigurationException">There is none. The message contains the setting and the reason.</exception>
@@ -76,9 +80,12 @@ internal sealed class AkkaCertificate
         try
         {
             var certificate = _find();
-            return NodeCertificate.ProblemOfKey(certificate) is { } problem ? throw new CryptographicException(problem) : certificate;
+            return NodeCertificate.ProblemOfKey(certificate) is { } problem
+                ? throw new CryptographicException(problem)
+                : certificate;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException or InvalidOperationException)
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or CryptographicException or InvalidOperationException)
         {
             throw new ConfigurationException($"{Origin}: {e.Message}", e);
         }
@@ -100,7 +107,8 @@ internal sealed class AkkaCertificate
         var isValid = !_config.GetBoolean($"{_section[.._section.LastIndexOf('.')]}.suppress-validation", false);
         return store.Certificates.Find(X509FindType.FindByThumbprint, thumbprint, isValid) is [var found, ..]
             ? found
-            : throw new CryptographicException($"the store \"{Get("store-name")}\" has no {(isValid ? "valid " : "")}certificate with this thumbprint");
+            : throw new CryptographicException(
+                $"the store \"{Get("store-name")}\" has no {(isValid ? "valid " : "")}certificate with this thumbprint");
     }
 
     private X509Certificate2 ReadFile()
@@ -114,13 +122,15 @@ internal sealed class AkkaCertificate
         }
         catch (CryptographicException e)
         {
-            throw new CryptographicException($"{e.Message} Akka.Remote needs a PKCS#12 file and its password, or a folder, which may also contain PEM files.", e);
+            throw new CryptographicException(
+                $"{e.Message} Akka.Remote needs a PKCS#12 file and its password, or a folder, which may also contain PEM files.",
+                e);
         }
     }
 
     /// <summary>
-    /// Waits for the first look-up. Akka makes it on another thread, and has no public method that waits. Until it has ended, each
-    /// attempt fails with the same message.
+    /// Waits for the first look-up. Akka makes it on another thread, and has no public method that waits. Until it has ended,
+    /// each attempt fails with the same message.
     /// </summary>
     private static Func<X509Certificate2> LookUp(TlsCertificateSource source, bool isMutual)
     {

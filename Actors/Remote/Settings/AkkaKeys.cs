@@ -6,8 +6,8 @@ using Akka.Configuration.Hocon;
 namespace ActorUdp.Remote.Settings;
 
 /// <summary>
-/// Finds settings of Akka that a node ignores or can't read, by comparing them with Akka's own configurations. Plugins may have any other key, so only
-/// those are reported that resemble a known one.
+/// Finds settings of Akka that a node ignores or can't read, by comparing them with Akka's own configurations. Plugins may have
+/// any other key, so only those are reported that resemble a known one.
 /// </summary>
 internal static partial class AkkaKeys
 {
@@ -71,7 +71,9 @@ internal static partial class AkkaKeys
                 $"{DotNetty}.udp" => TransportSections.Default,
                 var other => other,
             };
-            var reference = AkkaReference.Core.Defaults.ContainsKey(usual) || _free.Contains(path) ? AkkaReference.Core : AkkaReference.All;
+            var reference = AkkaReference.Core.Defaults.ContainsKey(usual) || _free.Contains(path)
+                ? AkkaReference.Core
+                : AkkaReference.All;
             if (!reference.Defaults.TryGetValue(usual, out var known))
             {
                 if (!_free.Contains(path) && Suggest(path, key, value) is { } other)
@@ -81,9 +83,15 @@ internal static partial class AkkaKeys
             {
                 // Other sections are free, and so are those that copy another one.
                 if (reference.Names.Contains(usual) && !known.Values.Any(element => element is HoconSubstitution))
+                {
                     Find(value, usual, name, isHosted, problems);
+                }
                 else if (known.IsString() && known.GetString() is { Length: > 0 } example)
-                    problems.Add(new(ProblemSeverity.Error, name, null, $"is a section, but must be a value such as {example}", ProblemKind.WrongValue));
+                {
+                    problems.Add(new(
+                        ProblemSeverity.Error, name, null,
+                        $"is a section, but must be a value such as {example}", ProblemKind.WrongValue));
+                }
             }
             else if (AkkaReference.TextOf(value) != AkkaReference.TextOf(known) && !(isHosted && IsUsualDuration(value, known))
                 && CheckValue(name, value, known) is { } problem)
@@ -102,23 +110,30 @@ internal static partial class AkkaKeys
     /// <summary>Finds the section of Akka that a top-level key is meant to be.</summary>
     private static string? FindSection(string key, HoconValue value) =>
         EditDistance.Between(key.ToLowerInvariant(), Akka) <= 1 && HasKnown(Akka, value) ? Akka
-        : _levels.Contains($"{Akka}.{key}") || (!RemoteDefaults.Fallback.HasPath(key) && HasKnown($"{Akka}.{key}", value)) ? $"{Akka}.{key}"
+        : _levels.Contains($"{Akka}.{key}") || (!RemoteDefaults.Fallback.HasPath(key) && HasKnown($"{Akka}.{key}", value))
+            ? $"{Akka}.{key}"
         : null;
 
     private static bool HasKnown(string path, HoconValue section) =>
         Substitutions.SectionOf(section) is { } items
         && items.Items.Keys.Any(key => AkkaReference.All.Defaults.ContainsKey($"{path}.{key}"));
 
-    /// <summary>Finds the key that was probably meant: a similar one of the same section, or the same one of another section.</summary>
+    /// <summary>
+    /// Finds the key that was probably meant: a similar one of the same section, or the same one of another section.
+    /// </summary>
     private static string? Suggest(string path, string key, HoconValue value)
     {
         var isSection = value.IsObject();
 
         // A section with a class or a type defines a transport, a plugin or a dispatcher of the application.
-        if (isSection && value.GetObject().Items.Keys.Any(name => name is "transport-class" or "class" or "type" or "mailbox-type"))
+        if (isSection
+            && value.GetObject().Items.Keys.Any(name => name is "transport-class" or "class" or "type" or "mailbox-type"))
+        {
             return null;
+        }
         var others = AkkaReference.All.Defaults.Keys
-            .Where(known => known.EndsWith($".{key}", StringComparison.Ordinal) && (!isSection || HasKnown(known, value))).ToList();
+            .Where(known => known.EndsWith($".{key}", StringComparison.Ordinal) && (!isSection || HasKnown(known, value)))
+            .ToList();
         if (others.Any(other => Inherits(path, other[..^(key.Length + 1)])))
             return null;
         if (EditDistance.Nearest(key.ToLowerInvariant(), AkkaReference.All.Names[path]) is { } near
@@ -136,7 +151,8 @@ internal static partial class AkkaKeys
 
     /// <summary>Whether a section also takes the keys of another one: one of the same kind, or the fallback of plugins.</summary>
     private static bool Inherits(string section, string other) =>
-        (other.Contains("-plugin-fallback", StringComparison.Ordinal) && section.StartsWith("akka.persistence.", StringComparison.Ordinal))
+        (other.Contains("-plugin-fallback", StringComparison.Ordinal)
+            && section.StartsWith("akka.persistence.", StringComparison.Ordinal))
         || ((string[])["dispatcher", "executor", "failure-detector", "distributed-data"]).Any(
             kind => section.EndsWith(kind, StringComparison.Ordinal) && other.EndsWith(kind, StringComparison.Ordinal));
 
@@ -154,7 +170,9 @@ internal static partial class AkkaKeys
         if (known.IsObject())
         {
             // A dispatcher may be the name of another one.
-            return text.Length == 0 || key.EndsWith("dispatcher", StringComparison.Ordinal) ? null : Wrong(key, text, "must be a section: { … }");
+            return text.Length == 0 || key.EndsWith("dispatcher", StringComparison.Ordinal)
+                ? null
+                : Wrong(key, text, "must be a section: { … }");
         }
 
         // .NET reads an empty list in JSON as an empty text.
@@ -173,13 +191,19 @@ internal static partial class AkkaKeys
         var isNumber = decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number);
         if (DurationPattern().IsMatch(example))
         {
-            return Fails(() => value.GetTimeSpan()) ? Wrong(key, text, $"must be a duration such as {example}. Units are ms, s, m, h and d")
-                : isNumber && number > 0 ? new(ProblemSeverity.Warning, key, text, $"the unit is missing, so it means {text} ms. The default is {example}", ProblemKind.Unverified)
+            return Fails(() => value.GetTimeSpan())
+                ? Wrong(key, text, $"must be a duration such as {example}. Units are ms, s, m, h and d")
+                : isNumber && number > 0
+                    ? new(
+                        ProblemSeverity.Warning, key, text,
+                        $"the unit is missing, so it means {text} ms. The default is {example}", ProblemKind.Unverified)
                 : null;
         }
         if (SizePattern().IsMatch(example))
             return Fails(() => value.GetByteSize()) ? Wrong(key, text, "must be a size. Units are B, kB, MB, KiB and MiB") : null;
-        return !isNumber && decimal.TryParse(example, NumberStyles.Float, CultureInfo.InvariantCulture, out _) ? Wrong(key, text, $"must be a number such as {example}") : null;
+        return !isNumber && decimal.TryParse(example, NumberStyles.Float, CultureInfo.InvariantCulture, out _)
+            ? Wrong(key, text, $"must be a number such as {example}")
+            : null;
     }
 
     private static bool Fails(Func<object?> read)
@@ -198,7 +222,8 @@ internal static partial class AkkaKeys
     private static ConfigurationProblem Unknown(string key, string other) =>
         new(ProblemSeverity.Warning, key, null, $"unknown key, ignored. Did you mean {other}?", ProblemKind.UnknownKey);
 
-    private static ConfigurationProblem Wrong(string key, string value, string message) => new(ProblemSeverity.Error, key, value, message, ProblemKind.WrongValue);
+    private static ConfigurationProblem Wrong(string key, string value, string message) =>
+        new(ProblemSeverity.Error, key, value, message, ProblemKind.WrongValue);
 
     [GeneratedRegex(@"^\d+(\.\d+)?\s*(ms|s|m|h|d|(milli)?seconds?|minutes?|hours?|days?)$")]
     private static partial Regex DurationPattern();

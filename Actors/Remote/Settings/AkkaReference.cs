@@ -53,12 +53,15 @@ internal sealed class AkkaReference
         : value.IsString() ? value.GetString()
         : $"[{string.Join(", ", value.GetArray().Select(TextOf))}]";
 
-    /// <summary>A duration. Null: it is missing, off or invalid. Akka doesn't read every key, so a node may start with any text.</summary>
+    /// <summary>
+    /// A duration. Null: it is missing, off or invalid. Akka doesn't read every key, so a node may start with any text.
+    /// </summary>
     public static TimeSpan? DurationOf(HoconValue? value)
     {
         var text = TextOf(value) ?? "";
         return text.Equals("infinite", StringComparison.OrdinalIgnoreCase) ? RemotingInternals.Never
-            : SettingUnits.TryParseDuration(text, out var time) ? (time < RemotingInternals.Never ? time : RemotingInternals.Never)
+            : SettingUnits.TryParseDuration(text, out var time)
+                ? (time < RemotingInternals.Never ? time : RemotingInternals.Never)
             : null;
     }
 

@@ -104,8 +104,10 @@ internal static class AkkaTls
                 if (local.Outbound.Find(peer) is { } link)
                     dialed.AddOrUpdate(link, thumbprint);
             };
-            shared.HasAccepted = (peer, thumbprint) => (peer is null ? local.Outbound.AsEnumerable() : local.Outbound.Find(peer) is { } link ? [link] : []).Any(
-                known => (dialed.TryGetValue(known, out var last) ? last : null) == thumbprint && known.Connection.State == OutboundState.Established);
+            shared.HasAccepted = (peer, thumbprint) =>
+                (peer is null ? local.Outbound.AsEnumerable() : local.Outbound.Find(peer) is { } link ? [link] : []).Any(
+                    known => (dialed.TryGetValue(known, out var last) ? last : null) == thumbprint
+                        && known.Connection.State == OutboundState.Established);
             shared.NameOf = peer => addressOf(peer)?.WithProtocol("ssl.tcp").ToString() ?? peer.HostAndPort;
         }
     }
@@ -125,7 +127,8 @@ internal static class AkkaTls
     public static DotNettySslSetup ToAkka(TlsSetup setup)
     {
         TransportTls Context() =>
-            setup.Context ?? throw new InvalidOperationException("The actor system must use the provider that WithActorUdp sets.");
+            setup.Context
+            ?? throw new InvalidOperationException("The actor system must use the provider that WithActorUdp sets.");
         var akka = DotNettySslSetup.FromSource(
             TlsCertificateSource.FromCallback(() => Context().Certificate),
             suppressValidation: false,
@@ -247,12 +250,15 @@ internal static class AkkaTls
         }
     }
 
-    private static UdpSettings AddRules(UdpSettings defaults, DotNettySslSetup? akka, Config config, string section) => defaults with
-    {
-        TlsSuppressValidation = akka?.SuppressValidation ?? config.GetBoolean($"{section}.ssl.suppress-validation", false),
-        TlsRequireMutualAuthentication = akka?.RequireMutualAuthentication ?? config.GetBoolean($"{section}.ssl.require-mutual-authentication", true),
-        TlsValidateCertificateHostname = akka?.ValidateCertificateHostname ?? config.GetBoolean($"{section}.ssl.validate-certificate-hostname", false),
-    };
+    private static UdpSettings AddRules(UdpSettings defaults, DotNettySslSetup? akka, Config config, string section) =>
+        defaults with
+        {
+            TlsSuppressValidation = akka?.SuppressValidation ?? config.GetBoolean($"{section}.ssl.suppress-validation", false),
+            TlsRequireMutualAuthentication = akka?.RequireMutualAuthentication
+                ?? config.GetBoolean($"{section}.ssl.require-mutual-authentication", true),
+            TlsValidateCertificateHostname = akka?.ValidateCertificateHostname
+                ?? config.GetBoolean($"{section}.ssl.validate-certificate-hostname", false),
+        };
 
     /// <summary>The address of a dialer as Akka's socket has it, which also accepts IPv6.</summary>
     private static string AsOverTcp(string peer) => Socket.OSSupportsIPv6 && IPEndPoint.TryParse(peer, out var address)
@@ -267,11 +273,14 @@ internal static class AkkaTls
         _ = configured?.Find();
         var origin = configured?.Origin ?? nameof(DotNettySslSetup);
         TlsValidator? validator =
-            akka?.CustomValidator is { } custom ? (certificate, chain, peer, errors) => custom(certificate, chain, AsOverTcp(peer), errors, log) : null;
+            akka?.CustomValidator is { } custom
+                ? (certificate, chain, peer, errors) => custom(certificate, chain, AsOverTcp(peer), errors, log)
+                : null;
         if (akka is not null && IsEmpty(akka))
         {
             var temporary = new Lazy<NodeCertificate>(() => new(CreateTemporary(time), [], origin));
-            return new SharedTls(() => new(temporary.Value, $"{origin} has no certificate. Other nodes can't connect to this one."), validator)
+            return new SharedTls(
+                () => new(temporary.Value, $"{origin} has no certificate. Other nodes can't connect to this one."), validator)
             {
                 HasCertificate = false,
             };
@@ -284,11 +293,14 @@ internal static class AkkaTls
             var certificate = configured?.Find() ?? akka!.Certificate;
             var problem = settings.TlsSuppressValidation || akka?.CustomValidator is not null
                 ? null
-                : NodeCertificate.ProblemOfPurpose(certificate, settings.TlsRequireMutualAuthentication) ?? NodeCertificate.ProblemOfDates(certificate, time.GetUtcNow());
-            var canAnswer = NodeCertificate.ProblemOfPurpose(certificate, dials: false) is null && NodeCertificate.ProblemOfDates(certificate, time.GetUtcNow()) is null;
+                : NodeCertificate.ProblemOfPurpose(certificate, settings.TlsRequireMutualAuthentication)
+                    ?? NodeCertificate.ProblemOfDates(certificate, time.GetUtcNow());
+            var canAnswer = NodeCertificate.ProblemOfPurpose(certificate, dials: false) is null
+                && NodeCertificate.ProblemOfDates(certificate, time.GetUtcNow()) is null;
             var warning = problem is null
                 ? null
-                : $"{origin}: {NodeCertificate.Describe(certificate)}: {problem}. Other nodes refuse it{(canAnswer ? " when this one connects to them" : "")}.";
+                : $"{origin}: {NodeCertificate.Describe(certificate)}: {problem}. "
+                    + $"Other nodes refuse it{(canAnswer ? " when this one connects to them" : "")}.";
             return (new(new NodeCertificate(certificate, configured?.FindOthers() ?? [], origin), warning), [certificate]);
         }
     }

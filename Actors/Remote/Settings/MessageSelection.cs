@@ -76,7 +76,10 @@ internal sealed class MessageSelection
 
     private static ConfigurationException Wrong(string text, string problem)
     {
-        const string Allowed = "Allowed are an assembly (\"Shop\"), a namespace (\"Shop.Orders.*, Shop\") and a type (\"Shop.IMessage, Shop\").";
-        return new(new ConfigurationProblem(ProblemSeverity.Error, Key, text, $"{problem}. {Allowed}", ProblemKind.WrongValue).ToString());
+        const string Allowed =
+            "Allowed are an assembly (\"Shop\"), a namespace (\"Shop.Orders.*, Shop\") and a type (\"Shop.IMessage, Shop\").";
+        return new(
+            new ConfigurationProblem(ProblemSeverity.Error, Key, text, $"{problem}. {Allowed}", ProblemKind.WrongValue)
+                .ToString());
     }
 }

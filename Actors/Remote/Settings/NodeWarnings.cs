@@ -4,8 +4,8 @@ using Akka.Cluster;
 namespace ActorUdp.Remote.Settings;
 
 /// <summary>
-/// What is doubtful in the configuration of an Akka node that starts. The node logs this list, and <c>actorudp check</c> prints it.
-/// <see cref="SettingsReader.ReadRoot"/> does the same for what concerns every node.
+/// What is doubtful in the configuration of an Akka node that starts. The node logs this list, and <c>actorudp check</c> prints
+/// it. <see cref="SettingsReader.ReadRoot"/> does the same for what concerns every node.
 /// </summary>
 internal static class NodeWarnings
 {
@@ -43,7 +43,8 @@ internal static class NodeWarnings
             // WithActorUdp sets the provider in this way.
             var isHosted = local.System.Settings.Setup.Get<BootstrapSetup>()
                 is { HasValue: true, Value.ActorRefProvider.HasValue: true };
-            foreach (var problem in Find(config, settings, local.Provider is ClusterActorRefProvider, local.Tls is not null, isHosted))
+            foreach (var problem in Find(
+                config, settings, local.Provider is ClusterActorRefProvider, local.Tls is not null, isHosted))
             {
                 if (problem.Severity == ProblemSeverity.Note)
                     log.Info("{Problem}", problem);

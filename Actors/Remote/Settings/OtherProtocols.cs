@@ -18,7 +18,8 @@ internal sealed class OtherProtocols(LocalNode local)
     public Address Check(Address node)
     {
         if (_problem is not null || node.Protocol is not (Plain or Encrypted)
-            || local.Provider.Transport.Addresses?.All(own => own.Protocol is Plain or Encrypted && own.Protocol != node.Protocol) != true)
+            || local.Provider.Transport.Addresses?.All(own => own.Protocol is Plain or Encrypted && own.Protocol != node.Protocol)
+                != true)
         {
             return node;
         }

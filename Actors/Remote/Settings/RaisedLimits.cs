@@ -22,7 +22,10 @@ internal sealed class RaisedLimits(Config config)
             "akka.remote.transport-failure-detector.acceptable-heartbeat-pause",
             "akka.remote.transport-failure-detector.heartbeat-interval",
         ],
-        ["akka.remote.watch-failure-detector.acceptable-heartbeat-pause", "akka.remote.watch-failure-detector.heartbeat-interval"],
+        [
+            "akka.remote.watch-failure-detector.acceptable-heartbeat-pause",
+            "akka.remote.watch-failure-detector.heartbeat-interval",
+        ],
         ["akka.cluster.failure-detector.acceptable-heartbeat-pause", "akka.cluster.split-brain-resolver.stable-after"],
         ["akka.cluster.failure-detector.acceptable-heartbeat-pause", "akka.cluster.auto-down-unreachable-after"],
         ["akka.remote.initial-system-message-delivery-timeout"],
@@ -86,7 +89,8 @@ internal sealed class RaisedLimits(Config config)
         if (frame > TcpSettings.DefaultFrameLimit && settings.MaximumMessageSize < frame)
         {
             var remedy = settings.MaximumMessageSize < LargestSize ? "Remove or raise the setting" : "ActorUdp allows no more";
-            yield return Warning(nameof(settings.MaximumMessageSize), $"{lower}, so larger messages become dead letters. {remedy}");
+            yield return Warning(
+                nameof(settings.MaximumMessageSize), $"{lower}, so larger messages become dead letters. {remedy}");
         }
         else if (frame > TcpSettings.DefaultFrameLimit && settings.OverflowQueue < frame)
         {
@@ -99,7 +103,8 @@ internal sealed class RaisedLimits(Config config)
             yield return Warning(
                 nameof(settings.GiveUpTimeout),
                 $"messages to a silent node are given up after this time, but Akka waits {SettingUnits.Format(silence)} for it "
-                    + $"({string.Join(", ", keys.Where(IsRaised))}). The timeout may be 12 h, and must be below actor-udp.idle-timeout");
+                    + $"({string.Join(", ", keys.Where(IsRaised))}). "
+                    + "The timeout may be 12 h, and must be below actor-udp.idle-timeout");
         }
 
         ConfigurationProblem Warning(string property, string message) =>

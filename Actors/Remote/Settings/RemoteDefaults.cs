@@ -14,7 +14,8 @@ internal static class RemoteDefaults
     private const string HandshakeTimeout = "handshake-timeout";
 
     /// <summary>
-    /// How many bytes of messages may wait for all nodes together: half of the memory that the process may use. Containers limit it.
+    /// How many bytes of messages may wait for all nodes together: half of the memory that the process may use.
+    /// Containers limit it.
     /// </summary>
     public static long MaximumWaiting { get; } = WaitingFor(TransportEnvironment.System.Heap);
 
@@ -73,7 +74,8 @@ internal static class RemoteDefaults
             Platform = TransportEnvironment.Of(local.System).Platform,
         };
         UdpSettings.ThrowIfAny(
-            [.. CheckAddress(defaults, section).Select(problem => TransportSections.AsWritten(local.System.Settings.Config, problem))]);
+            [.. CheckAddress(defaults, section).Select(problem =>
+                TransportSections.AsWritten(local.System.Settings.Config, problem))]);
         return AkkaTls.Add(local.Limits.Apply(defaults), config, section);
     }
 

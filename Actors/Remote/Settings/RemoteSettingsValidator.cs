@@ -23,7 +23,9 @@ internal static class RemoteSettingsValidator
         foreach (var name in transports.Where(name => string.IsNullOrWhiteSpace(config.GetString($"{name}.transport-class", ""))))
         {
             yield return Wrong(
-                TransportSections.Enabled, name, $"this section has no transport-class. Akka's transport is {TransportSections.Default}");
+                TransportSections.Enabled,
+                name,
+                $"this section has no transport-class. Akka's transport is {TransportSections.Default}");
         }
         var silence = config.GetTimeSpan(QuarantineAfterSilence);
         if (silence < RemotingInternals.Never)
@@ -78,7 +80,9 @@ internal static class RemoteSettingsValidator
             yield return Wrong(SeedNodes, string.Join(", ", seeds), "all seed nodes must have the name of the same actor system");
     }
 
-    /// <summary>The protocols that a node's addresses will have. Null: adapters or transports of the application decide that.</summary>
+    /// <summary>
+    /// The protocols that a node's addresses will have. Null: adapters or transports of the application decide that.
+    /// </summary>
     /// <param name="config">The result of <see cref="TransportSections.Resolve"/>.</param>
     public static string[]? ProtocolsOf(Config config)
     {
@@ -87,8 +91,11 @@ internal static class RemoteSettingsValidator
         {
             var transport = config.GetConfig(section);
             var isTcp = RemoteDefaults.IsTcp(transport);
-            if (transport.GetStringList("applied-adapters", []).Count > 0 || (isTcp && !TransportSections.IsDotNetty(config, section)))
+            if (transport.GetStringList("applied-adapters", []).Count > 0
+                || (isTcp && !TransportSections.IsDotNetty(config, section)))
+            {
                 return null;
+            }
             protocols.Add(isTcp && transport.GetBoolean("enable-ssl", false) ? "akka.ssl.tcp" : "akka.tcp");
         }
         return [.. protocols];

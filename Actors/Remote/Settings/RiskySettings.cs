@@ -68,7 +68,8 @@ internal static class RiskySettings
         {
             yield return Warning(
                 Downing, "\"\"",
-                "fast failover only removes a member whose process has ended. Keep the split-brain resolver for all other failures");
+                "fast failover only removes a member whose process has ended. "
+                    + "Keep the split-brain resolver for all other failures");
         }
         foreach (var problem in OfPause(config, "akka.cluster.failure-detector"))
             yield return problem;
@@ -113,6 +114,9 @@ internal static class RiskySettings
     {
         var key = $"{detector}.acceptable-heartbeat-pause";
         if (AkkaReference.DurationOf(config.GetValue(key)) > _longestPause)
-            yield return Warning(key, config.GetString(key), "Akka needs this long to notice a failed machine. Don't use it in production");
+        {
+            yield return Warning(
+                key, config.GetString(key), "Akka needs this long to notice a failed machine. Don't use it in production");
+        }
     }
 }

@@ -21,7 +21,8 @@ internal static class TcpOnlySettings
     private static readonly string[] _onlyDotNetty =
     [
         "batching", "client-socket-worker-pool", "enable-backwards-compatibility", "enable-pooling", "log-transport",
-        "server-socket-worker-pool", "tcp-reuse-addr", "transport-protocol", "use-dispatcher-for-io", "write-buffer-high-water-mark",
+        "server-socket-worker-pool", "tcp-reuse-addr", "transport-protocol",
+        "use-dispatcher-for-io", "write-buffer-high-water-mark",
         "write-buffer-low-water-mark",
     ];
 
@@ -60,7 +61,8 @@ internal static class TcpOnlySettings
                 ConfigurationProblem.Warning(key, text, $"{NotOnUdp}. {Queues}"),
             "prune-quarantine-marker-after" => ConfigurationProblem.Warning(
                 key, text, $"{NotOnUdp}. A node remembers the last 10,000 processes that it has quarantined"),
-            "transport-failure-detector" when value.GetObject()?.Items.Any(item => !IsKept($"{key}.{item.Key}", item.Value)) == true =>
+            "transport-failure-detector"
+                when value.GetObject()?.Items.Any(item => !IsKept($"{key}.{item.Key}", item.Value)) == true =>
                 ConfigurationProblem.Note(
                     key, null, $"{NotOnUdp}, except that longer times raise the default of actor-udp.give-up-timeout"),
             "log-buffer-size-exceeding" or "backoff-interval" or "backoff-remote-dispatcher" or "gremlin" or "resend-interval"
@@ -80,7 +82,10 @@ internal static class TcpOnlySettings
         var (key, text) = ($"{section}.{name}", AkkaReference.TextOf(value));
         var isLegacy = section == TransportSections.Legacy;
         if (isLegacy && !TransportSections.IsOverridden(name) && !TransportSections.Names(config).Contains(section))
-            return ConfigurationProblem.Note(key, text, $"has no effect, because Akka only reads it in {TransportSections.Default}");
+        {
+            return ConfigurationProblem.Note(
+                key, text, $"has no effect, because Akka only reads it in {TransportSections.Default}");
+        }
         if (name == "applied-adapters")
         {
             return !isBypassed || config.GetStringList(key, []).All(adapter => TcpProtection.IsTestAdapter(config, adapter))
@@ -90,13 +95,16 @@ internal static class TcpOnlySettings
         if (!isLegacy && !TransportSections.IsDotNetty(config, section))
         {
             return isBypassed && name == "transport-class" && RemoteDefaults.IsTcp(config.GetConfig(section))
-                ? ConfigurationProblem.Warning(key, text, "messages between nodes with ActorUdp use UDP instead of this transport")
+                ? ConfigurationProblem.Warning(
+                    key, text, "messages between nodes with ActorUdp use UDP instead of this transport")
                 : null;
         }
-        if (!isLegacy && TransportSections.IsOverridden(name) && config.GetValue($"{TransportSections.Legacy}.{name}") is { } legacy
+        if (!isLegacy && TransportSections.IsOverridden(name)
+            && config.GetValue($"{TransportSections.Legacy}.{name}") is { } legacy
             && text is not null && text != AkkaReference.TextOf(legacy))
         {
-            return ConfigurationProblem.Warning(key, text, $"has no effect, because {TransportSections.Legacy}.{name} overrides it");
+            return ConfigurationProblem.Warning(
+                key, text, $"has no effect, because {TransportSections.Legacy}.{name} overrides it");
         }
         return name switch
         {
@@ -117,7 +125,8 @@ internal static class TcpOnlySettings
         var text = AkkaReference.TextOf(value);
         var isKept = section is TransportSections.Default or TransportSections.Legacy && (OwnSection.IsAddress(name)
             ? text == (AkkaReference.TextOf(config.GetValue($"{TransportSections.Names(config)[0]}.{name}")) ?? "0")
-            : name is "maximum-frame-size" or "send-buffer-size" or "receive-buffer-size" or "connection-timeout" or "dns-use-ipv6");
+            : name is "maximum-frame-size" or "send-buffer-size"
+                or "receive-buffer-size" or "connection-timeout" or "dns-use-ipv6");
         return isKept
             ? null
             : ConfigurationProblem.Note(

@@ -27,7 +27,9 @@ internal static class TransportSections
 
     public static bool HasLegacy(Config root) => root.GetValue(Legacy)?.IsObject() == true;
 
-    /// <summary>Whether DotNetty reads a key of the legacy section. Akka reads the others before it creates the transport.</summary>
+    /// <summary>
+    /// Whether DotNetty reads a key of the legacy section. Akka reads the others before it creates the transport.
+    /// </summary>
     public static bool IsOverridden(string key) => key is not ("transport-class" or "applied-adapters");
 
     /// <summary>Returns a configuration in which the section of each transport has the values in force.</summary>

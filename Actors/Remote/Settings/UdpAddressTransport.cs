@@ -5,8 +5,9 @@ using Akka.Remote.Transport;
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// Only provides the address of a node that doesn't use TCP. Enable it with <c>akka.remote.enabled-transports = ["akka.remote.actor-udp"]</c> and
-/// <c>akka.remote.actor-udp.transport-class = "ActorUdp.Remote.UdpAddressTransport, ActorUdp.Remote"</c>, next to <c>hostname</c> and <c>port</c>.
+/// Only provides the address of a node that doesn't use TCP. Enable it with <c>akka.remote.enabled-transports =
+/// ["akka.remote.actor-udp"]</c> and <c>akka.remote.actor-udp.transport-class = "ActorUdp.Remote.UdpAddressTransport,
+/// ActorUdp.Remote"</c>, next to <c>hostname</c> and <c>port</c>.
 /// </summary>
 public sealed class UdpAddressTransport : Transport
 {
@@ -33,7 +34,8 @@ public sealed class UdpAddressTransport : Transport
         var port = Config.GetInt("port");
         var publicPort = Config.GetInt("public-port");
         publicPort = publicPort != 0 ? publicPort : port != 0 ? port : FreePort();
-        return Task.FromResult((new Address(SchemeIdentifier, System.Name, host, publicPort), new TaskCompletionSource<IAssociationEventListener>()));
+        return Task.FromResult((
+            new Address(SchemeIdentifier, System.Name, host, publicPort), new TaskCompletionSource<IAssociationEventListener>()));
     }
 
     /// <inheritdoc/>

@@ -44,7 +44,8 @@ internal static class UnusedSettings
             "path" when !hasTcp && settings.Path == PathKind.Tcp => "without Akka's TCP transport. Messages use UDP",
             "control-maximum-message-size" => "with Akka.Remote. actor-udp.maximum-message-size applies to all lanes",
             "shutdown-flush-timeout" => "on the shutdown of an Akka node. Set akka.remote.flush-wait-on-shutdown",
-            "fast-failover" or "lossless-hand-off" or "hold-messages" or "cluster-features" when !hasCluster => "without Akka.Cluster",
+            "fast-failover" or "lossless-hand-off" or "hold-messages" or "cluster-features" when !hasCluster =>
+                "without Akka.Cluster",
             "fast-failover" when isTcp => "with actor-udp.path = tcp, because the proof of a crash needs UDP. Akka's times apply",
             "fast-failover-port" when !settings.FastFailover || !hasCluster || isTcp => "without fast failover",
             "busy-node-patience" when isTcp => "on a blocked thread pool with actor-udp.path = tcp, because TCP needs that pool",

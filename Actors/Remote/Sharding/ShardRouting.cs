@@ -16,7 +16,9 @@ internal sealed class ShardRouting(LocalNode local) : IShards
     public static bool Works(LocalNode local) =>
         local.Checks.Works(ExtractorInternals.Feature(), "A large message delays all shards of a region.");
 
-    /// <summary>Returns the properties with which a new actor starts. Those of a region let this object see its choices.</summary>
+    /// <summary>
+    /// Returns the properties with which a new actor starts. Those of a region let this object see its choices.
+    /// </summary>
     public Props Prepare(Props props, IStatistics? statistics)
     {
         if (!ExtractorInternals.IsRegion(props) || !_works.Value)

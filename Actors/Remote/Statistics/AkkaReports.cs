@@ -29,7 +29,10 @@ internal sealed class AkkaReports(LocalNode local, Labels labels) : MinimalActor
     public IEnumerable<Problem> Problems()
     {
         foreach (var ((actors, exception), count) in _failures.Read().Where(one => one.Count >= LeastFailures))
-            yield return Problem.Warning(NodeProblemKind.ActorsFail, $"Actors of {actors}: {count} failures with {exception.Name}.");
+        {
+            yield return Problem.Warning(
+                NodeProblemKind.ActorsFail, $"Actors of {actors}: {count} failures with {exception.Name}.");
+        }
         foreach (var ((recipient, type), count) in _dropped.Read())
         {
             var text = $"Messages of type {ShortText.Of(type)}: {count} dropped by {recipient}.";
@@ -68,7 +71,8 @@ internal sealed class AkkaReports(LocalNode local, Labels labels) : MinimalActor
         if (writer.IsAssignableTo(typeof(SupervisorStrategy)))
             return true;
 
-        // If a journal fails, Akka logs that in the name of the actor, and stops it. The actor's own code logs what it has handled.
+        // If a journal fails, Akka logs that in the name of the actor, and stops it.
+        // The actor's own code logs what it has handled.
         return line is Error && ActorInternals.IsPersistent(writer) && IsLoggedByAkka();
     }
 
@@ -97,7 +101,8 @@ internal sealed class AkkaReports(LocalNode local, Labels labels) : MinimalActor
     }
 
     private static Exception Unwrap(Exception cause) =>
-        cause is (AkkaException or AggregateException or TypeLoadException or TargetInvocationException) and { InnerException: { } inner }
+        cause is (AkkaException or AggregateException or TypeLoadException
+            or TargetInvocationException) and { InnerException: { } inner }
             ? Unwrap(inner)
             : cause;
 }

@@ -51,7 +51,8 @@ internal static class Findings
     }
 
     // Callers also cancel some requests when all is well. If they cancel most, their tokens are their timeouts.
-    private static long GivenUp(RequestFigures row) => AreMostCancelled(row.Now) || AreMostCancelled(row.Recent) ? row.Recent.Cancelled : 0;
+    private static long GivenUp(RequestFigures row) =>
+        AreMostCancelled(row.Now) || AreMostCancelled(row.Recent) ? row.Recent.Cancelled : 0;
 
     private static bool AreMostCancelled(Outcomes ended) => ended.Cancelled >= LeastAnswers && 2 * ended.Cancelled > ended.All;
 
@@ -63,11 +64,13 @@ internal static class Findings
         return Problem.Note(NodeProblemKind.RequestsFail, text) with { Recipient = requests.Recipient };
     }
 
-    // Even the fast answers are slower than the usual ones were, and those had risen, too. Work that always takes long looks different.
+    // Even the fast answers are slower than the usual ones were, and those had risen, too.
+    // Work that always takes long looks different.
     private static Problem? Backlog(IGrouping<string, RequestFigures> rows) => (
         from row in rows
         where row.TimesNow is { Count: >= LeastAnswers, P10: >= LeastBacklog }
-        where row.TimesNow.P10 > row.RecentTimes.P50 && row.RecentTimes.P50 > row.RecentTimes.P10 && row.RecentTimes.P50 >= LeastBacklog / 2
+        where row.TimesNow.P10 > row.RecentTimes.P50 && row.RecentTimes.P50 > row.RecentTimes.P10
+            && row.RecentTimes.P50 >= LeastBacklog / 2
         orderby row.TimesNow.P50 descending
         let text = $"Answers of {rows.Key} take longer and longer, now {row.TimesNow.P50:0} s."
         select Problem.Note(NodeProblemKind.BacklogGrows, text) with { Recipient = rows.Key })
@@ -92,7 +95,8 @@ internal static class Findings
         let factor = row.TimesNow.P50 / usual
         orderby factor descending
         let node = row.Node == MessageReport.ThisNode ? "This node" : row.Node
-        select Problem.Note(NodeProblemKind.NodeSlow, $"{node} answers requests to {rows.Key} {factor:0} times more slowly than other nodes."))
+        select Problem.Note(
+            NodeProblemKind.NodeSlow, $"{node} answers requests to {rows.Key} {factor:0} times more slowly than other nodes."))
         .FirstOrDefault();
 
     // Whether there is a time that one node's answers exceed more often than the other's, beyond what chance explains.

@@ -64,7 +64,9 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
         request.State.IsHeld = true;
     }
 
-    /// <summary>A request leaves this node. It counts for its first region, or else for its first recipient at another node.</summary>
+    /// <summary>
+    /// A request leaves this node. It counts for its first region, or else for its first recipient at another node.
+    /// </summary>
     public void OnLeaving(IRequest request, object message, IActorRef recipient)
     {
         ref var state = ref request.State;
@@ -81,7 +83,8 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
         if (type != state.Type && ActorInternals.IsOfApplication(type))
             Volatile.Write(ref state.Type, type);
 
-        // It may have ended already, for example in the buffer of a proxy. With this fence, either this call or TryRemove sees that.
+        // It may have ended already, for example in the buffer of a proxy. With this fence, either this call or TryRemove sees
+        // that.
         Interlocked.MemoryBarrier();
         Settle(request);
     }
@@ -180,11 +183,13 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
         }
     }
 
-    private static double SecondsOf(int bucket) => Shortest * Math.Pow(2, (bucket + 0.5) / PerDoubling) / MonotonicNanos.PerSecond;
+    private static double SecondsOf(int bucket) =>
+        Shortest * Math.Pow(2, (bucket + 0.5) / PerDoubling) / MonotonicNanos.PerSecond;
 
     /// <summary>The bucket of the slowest answer among the recent ones and the last ones.</summary>
     private static int SlowestOf(CountedRow row) =>
-        Math.Max(row.Recent.AsSpan(FirstBucket, Buckets).LastIndexOfAnyExcept(0), BitConverter.GetBytes(row.Totals[Latest]).Max());
+        Math.Max(
+            row.Recent.AsSpan(FirstBucket, Buckets).LastIndexOfAnyExcept(0), BitConverter.GetBytes(row.Totals[Latest]).Max());
 
     // Answers from any node show how long such a request may take.
     private int CountStuck(IGrouping<RequestKey, double> ages, long now)
@@ -223,8 +228,11 @@ internal sealed class RequestCounts(TransportClock clock, Labels labels, Concurr
 
     private void Count(IRequest request, int outcome, int weight)
     {
-        if (request.State.IsCounted || Volatile.Read(ref request.State.Type) is not { } type || !ActorInternals.IsOfApplication(type))
+        if (request.State.IsCounted || Volatile.Read(ref request.State.Type) is not { } type
+            || !ActorInternals.IsOfApplication(type))
+        {
             return;
+        }
         var isUnanswered = outcome is TimedOut or Cancelled;
 
         // It has never left, so an actor of this node has answered.

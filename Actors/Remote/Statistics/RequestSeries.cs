@@ -9,8 +9,8 @@ internal readonly record struct RequestKey(string Type, string Recipient, string
 }
 
 /// <summary>
-/// The rows of requests for metrics. No row is ever removed, so no count is lost between two readings. As the table fills, new rows
-/// lose first their node and then their type. The recipient stays longest, because the alert needs it. Not thread-safe.
+/// The rows of requests for metrics. No row is ever removed, so no count is lost between two readings. As the table fills, new
+/// rows lose first their node and then their type. The recipient stays longest, because the alert needs it. Not thread-safe.
 /// </summary>
 internal sealed class RequestSeries(int columns)
 {

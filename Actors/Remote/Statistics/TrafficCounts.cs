@@ -51,10 +51,15 @@ internal sealed class TrafficCounts(TransportClock clock, Labels labels, Func<Ad
             return;
         lock (_lock)
             _received.OnSample(weight, clock.Now.Value);
-        if (recipient is ActorRefWithCell region && labels.IsRegion(region) && ActorInternals.IsOfApplication(Labels.TypeOf(message)))
+        if (recipient is ActorRefWithCell region && labels.IsRegion(region)
+            && ActorInternals.IsOfApplication(Labels.TypeOf(message)))
+        {
             _forRegions.AddOrUpdate(message, new(size, weight));
+        }
         else if (labels.OfReceived(sender, recipient) is { } names)
+        {
             CountReceived(names.Entity, size, weight);
+        }
     }
 
     public void OnShardChosen(object message, string type, string shard, string entity)

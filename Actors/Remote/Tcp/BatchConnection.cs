@@ -5,8 +5,8 @@ using Google.Protobuf;
 namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
-/// A TCP connection of Akka's remoting that also carries <see cref="BatchFrames"/>, if the first frames of both ends offer that. Akka
-/// doesn't see those, which saves most copies of each byte. It still opens, uses and ends the connection. Thread-safe.
+/// A TCP connection of Akka's remoting that also carries <see cref="BatchFrames"/>, if the first frames of both ends offer that.
+/// Akka doesn't see those, which saves most copies of each byte. It still opens, uses and ends the connection. Thread-safe.
 /// </summary>
 internal sealed class BatchConnection : AssociationHandle, IHandleEventListener, IBatchConnection
 {
@@ -39,7 +39,8 @@ internal sealed class BatchConnection : AssociationHandle, IHandleEventListener,
         _maximumFrame = maximumFrame;
         _dialed = dialed;
         ReadHandlerSource.Task.ContinueWith(
-            akka => BeginReading(akka.Result), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+            akka => BeginReading(akka.Result), CancellationToken.None,
+            TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 
     public bool IsDialed => _dialed is not null;

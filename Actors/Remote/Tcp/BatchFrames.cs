@@ -7,7 +7,9 @@ using Google.Protobuf;
 
 namespace ActorUdp.Remote.Tcp;
 
-/// <summary>The payloads of Akka's TCP frames that contain a batch of datagrams (docs/internals/wire.md). The format is frozen.</summary>
+/// <summary>
+/// The payloads of Akka's TCP frames that contain a batch of datagrams (docs/internals/wire.md). The format is frozen.
+/// </summary>
 internal static class BatchFrames
 {
     // No message of Protocol Buffers begins with it.
@@ -42,7 +44,9 @@ internal static class BatchFrames
 
     public static bool IsBatch(ReadOnlySpan<byte> payload) => payload is [Mark, ..];
 
-    /// <summary>Writes a batch in as few frames as the limit allows. Returns false if the connection has ended, or is full.</summary>
+    /// <summary>
+    /// Writes a batch in as few frames as the limit allows. Returns false if the connection has ended, or is full.
+    /// </summary>
     public static bool TryWrite(AssociationHandle connection, ReadOnlySpan<byte> batch, int segment, int limit)
     {
         while (batch.Length > limit)

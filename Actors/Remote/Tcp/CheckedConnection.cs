@@ -3,8 +3,8 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
-/// A connection on which the <see cref="PortCheck"/> has agreed with a node that has a mode. Akka's next association uses it, which
-/// saves three round trips and a TLS handshake.
+/// A connection on which the <see cref="PortCheck"/> has agreed with a node that has a mode. Akka's next association uses it,
+/// which saves three round trips and a TLS handshake.
 /// </summary>
 internal sealed record CheckedConnection(ITcpConnection Network, TcpHandshake Handshake) : IDisposable
 {

@@ -62,7 +62,8 @@ internal static class NameQuestion
             ? PduInternals.OtherNode(core.Services.Uid)
             : [.. PduInternals.Disassociate];
 
-    private static bool IsNoAnswer(Exception e) => e is SocketException or IOException or OperationCanceledException or ArgumentException;
+    private static bool IsNoAnswer(Exception e) =>
+        e is SocketException or IOException or OperationCanceledException or ArgumentException;
 
     private static string HostFor(string system, PeerAddress node)
     {

@@ -54,7 +54,8 @@ internal readonly record struct TcpGreeting(
             var origin = PduInternals.NodeIn(first)?.Address;
             var name = origin is { } claimed ? $" It calls itself {claimed.HostAndPort}." : "";
             var text = $"the node has dialed over TCP without TLS, which this node requires.{name} Configure TLS there.";
-            result = new(Refusal: new(SecureExchangeProblem.NoCertificate, text, ""), IsNode: origin is not null, Claimed: origin);
+            result = new(
+                Refusal: new(SecureExchangeProblem.NoCertificate, text, ""), IsNode: origin is not null, Claimed: origin);
             await stream.WriteAsync(frames.Of(PduInternals.TlsRequired), cancellationToken).ConfigureAwait(false);
             return result;
         }

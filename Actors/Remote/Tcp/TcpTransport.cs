@@ -11,8 +11,8 @@ using Akka.Remote.Transport;
 namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
-/// Replaces DotNetty where <see cref="TcpReplacement"/> says so. With a mode, it takes connections with and without TLS at one port,
-/// so TLS doesn't change the node's address. Akka keeps its own handshake, heartbeats and quarantine. Thread-safe.
+/// Replaces DotNetty where <see cref="TcpReplacement"/> says so. With a mode, it takes connections with and without TLS at one
+/// port, so TLS doesn't change the node's address. Akka keeps its own handshake, heartbeats and quarantine. Thread-safe.
 /// </summary>
 internal sealed class TcpTransport : Transport, IDisposable
 {
@@ -49,7 +49,9 @@ internal sealed class TcpTransport : Transport, IDisposable
 
     public Address Address { get; set; } = null!;
 
-    /// <summary>The bytes that may wait in a connection. Above that, Akka keeps the messages, and serializes them again.</summary>
+    /// <summary>
+    /// The bytes that may wait in a connection. Above that, Akka keeps the messages, and serializes them again.
+    /// </summary>
     public long MaximumUnsent => _local.Core?.Services.Settings.OverflowQueue ?? RemoteDefaults.Settings.OverflowQueue;
 
     public TimeSpan FlushTimeout => Durations.ForTimer(_local.Provider.RemoteSettings.FlushWait);
@@ -154,7 +156,8 @@ internal sealed class TcpTransport : Transport, IDisposable
             var from = network.Remote;
             var address = from.Address.IsIPv4MappedToIPv6 ? from.Address.MapToIPv4() : from.Address;
             var (host, source) = (HostCounts.HostOf(from.Serialize()), new PeerAddress($"{address}", from.Port));
-            var (first, handshake, refusal, isNode, claimed) = await GreetAsync(network.Stream, host, source).ConfigureAwait(false);
+            var (first, handshake, refusal, isNode, claimed) = await GreetAsync(network.Stream, host, source)
+                .ConfigureAwait(false);
             using var encryption = handshake;
             if (refusal is not null && !_end.IsCancellationRequested)
                 _local.Core?.Services.Reports.OnFailedHandshake(source, refusal);
@@ -169,7 +172,10 @@ internal sealed class TcpTransport : Transport, IDisposable
             }
             var remote = Address.WithHost(TcpSettings.HostOf(address)).WithPort(from.Port);
             var association =
-                new TcpAssociation(this, remote, network, handshake, first) { Peer = PduInternals.NodeIn(first)?.Address ?? source };
+                new TcpAssociation(this, remote, network, handshake, first)
+                {
+                    Peer = PduInternals.NodeIn(first)?.Address ?? source,
+                };
             akka.Notify(new InboundAssociation(association));
             await RunAsync(association).ConfigureAwait(false);
             _inbound.Remove(host);

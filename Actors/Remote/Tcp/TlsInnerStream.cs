@@ -4,8 +4,8 @@ using ActorUdp.Security;
 namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
-/// The stream below TLS on a TCP connection. During a handshake, it limits the bytes, lets the <see cref="HandshakeScheduler"/> decide
-/// when they are processed, and never reads beyond a record: the next one may belong to the previous handshake.
+/// The stream below TLS on a TCP connection. During a handshake, it limits the bytes, lets the <see cref="HandshakeScheduler"/>
+/// decide when they are processed, and never reads beyond a record: the next one may belong to the previous handshake.
 /// </summary>
 /// <param name="inner">The connection.</param>
 /// <param name="head">What was already read from it.</param>

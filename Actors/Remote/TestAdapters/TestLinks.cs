@@ -21,7 +21,8 @@ internal sealed class TestLinks(
     public void Start()
     {
         var refuses = local.Refused.IsBlocked;
-        local.Refused.IsBlocked = (peer, uid) => _links.GetValueOrDefault(peer) is not { Outbound.IsCut: true } && refuses(peer, uid);
+        local.Refused.IsBlocked = (peer, uid) =>
+            _links.GetValueOrDefault(peer) is not { Outbound.IsCut: true } && refuses(peer, uid);
     }
 
     public ITestLink? Find(PeerAddress name, IActorRef? recipient) =>

@@ -113,11 +113,14 @@ internal sealed class ActorTraces : ITraces
             {
                 return queue;
             }
-            var traced = queue is IDequeBasedMessageQueueSemantics ? new TracedDeque(queue, role, traces) : new TracedQueue(queue, role, traces);
+            var traced = queue is IDequeBasedMessageQueueSemantics
+                ? new TracedDeque(queue, role, traces)
+                : new TracedQueue(queue, role, traces);
             return system.Mailboxes.GetRequiredType(actor)?.IsInstanceOfType(traced) == false ? queue : traced;
         }
     }
 
-    private sealed class Wrapper<TQueue>(MailboxType type, ActorTraces traces) : Wrapper(type, traces), IProducesMessageQueue<TQueue>
+    private sealed class Wrapper<TQueue>(MailboxType type, ActorTraces traces)
+        : Wrapper(type, traces), IProducesMessageQueue<TQueue>
         where TQueue : IMessageQueue;
 }

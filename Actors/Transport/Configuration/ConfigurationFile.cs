@@ -30,7 +30,9 @@ public static class ConfigurationFile
     }
 
     /// <summary>Reads the text of a file.</summary>
-    /// <exception cref="IOException">The file doesn't exist, can't be read, or contains no text. The message says which.</exception>
+    /// <exception cref="IOException">
+    /// The file doesn't exist, can't be read, or contains no text. The message says which.
+    /// </exception>
     internal static string ReadText(string path)
     {
         try
@@ -69,7 +71,10 @@ public static class ConfigurationFile
         string path, string? text, int depth, Func<string, Func<string, HoconRoot>, T> parse, Action<FileText> onText)
     {
         if (depth > MaximumIncludeDepth)
-            throw new IncludeException($"{path}: includes are nested deeper than {MaximumIncludeDepth}; does a file include itself?", null);
+        {
+            throw new IncludeException(
+                $"{path}: includes are nested deeper than {MaximumIncludeDepth}; does a file include itself?", null);
+        }
         var directory = Path.GetDirectoryName(path) ?? path;
         try
         {

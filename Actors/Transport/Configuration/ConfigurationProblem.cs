@@ -37,7 +37,9 @@ public enum ProblemKind
     /// <summary>A limit of this machine is below the value. Warning.</summary>
     MachineLimit,
 
-    /// <summary>The file alone doesn't show whether the setting works, because that depends on the program. Warning or note.</summary>
+    /// <summary>
+    /// The file alone doesn't show whether the setting works, because that depends on the program. Warning or note.
+    /// </summary>
     Unverified,
 }
 

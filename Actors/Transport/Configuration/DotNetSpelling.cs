@@ -25,7 +25,9 @@ internal static class DotNetSpelling
             return SettingText.Chosen([]);
         if (text.Equals(SettingKind.Auto, StringComparison.OrdinalIgnoreCase))
             return SettingText.Chosen(SettingKind.Auto);
-        var duration = TimeSpan.TryParseExact(text, "c", CultureInfo.InvariantCulture, out var time) ? SettingUnits.Format(time) : text;
+        var duration = TimeSpan.TryParseExact(text, "c", CultureInfo.InvariantCulture, out var time)
+            ? SettingUnits.Format(time)
+            : text;
         string[] spellings = [text, duration, ToKebabCase(text)];
         return SettingText.Chosen(spellings.FirstOrDefault(one => kind.Parse(one.Trim()) is not null, text));
     }

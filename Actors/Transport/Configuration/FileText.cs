@@ -1,8 +1,8 @@
 namespace ActorUdp.Configuration;
 
 /// <summary>
-/// Reads the text of a file in the same way as Akka's parser. Finds what the parser refuses, what it never finishes, and what it reads otherwise
-/// than it looks.
+/// Reads the text of a file in the same way as Akka's parser. Finds what the parser refuses, what it never finishes, and what it
+/// reads otherwise than it looks.
 /// </summary>
 internal sealed class FileText
 {
@@ -45,10 +45,15 @@ internal sealed class FileText
     /// <summary>Errors with the numbers of their lines.</summary>
     public IReadOnlyList<ConfigurationProblem> Problems => _problems;
 
-    /// <summary>Whether Akka's parser can read the text. If not, it throws, or uses more and more memory until the process ends.</summary>
+    /// <summary>
+    /// Whether Akka's parser can read the text. If not, it throws, or uses more and more memory until the process ends.
+    /// </summary>
     public bool IsReadable { get; }
 
-    /// <summary>Whether a missing or wrong character gives other text than itself another meaning, so that a check of settings would mislead.</summary>
+    /// <summary>
+    /// Whether a missing or wrong character gives other text than itself another meaning, so that a check of settings would
+    /// mislead.
+    /// </summary>
     public bool IsMisleading { get; private set; }
 
     /// <summary>The number of the first line with <c>include</c>. Null if there is none.</summary>
@@ -156,7 +161,11 @@ internal sealed class FileText
         if (key.Length == 0)
         {
             RefuseCharacter();
-            Misread(_at, Current == '[' ? "HOCON has no headings in brackets. Write a section: name { … }" : $"there is no key before this {Current}");
+            Misread(
+                _at,
+                Current == '['
+                    ? "HOCON has no headings in brackets. Write a section: name { … }"
+                    : $"there is no key before this {Current}");
             _at++;
             return;
         }
@@ -234,7 +243,13 @@ internal sealed class FileText
             if (Current == '{')
             {
                 if (isText)
-                    Misread(start, isOnNextLine ? $"{name} has no value" : "text before a { is ignored. Write KEY { … }, or put the text in quotes");
+                {
+                    Misread(
+                        start,
+                        isOnNextLine
+                            ? $"{name} has no value"
+                            : "text before a { is ignored. Write KEY { … }, or put the text in quotes");
+                }
                 ReadSection(_at++);
             }
             else if (Current == '[')
@@ -255,15 +270,27 @@ internal sealed class FileText
                 while (IsText)
                     Advance();
                 if (IsAssignment)
-                    throw Unreadable(isOnNextLine ? start : _at, isOnNextLine ? $"{name} has no value. If it is a section, write {name} {{ … }}" : $"text with {Current} must be in quotes");
+                {
+                    throw Unreadable(
+                        isOnNextLine ? start : _at,
+                        isOnNextLine
+                            ? $"{name} has no value. If it is a section, write {name} {{ … }}"
+                            : $"text with {Current} must be in quotes");
+                }
             }
             while (IsBefore(" ") || IsBefore("\t"))
                 _at++;
         }
         if (_at == first && (name is not null || Current == ','))
-            Misread(name is null ? _at : start, name is null ? "there is nothing before this comma. Delete it" : $"{name} has no value");
+        {
+            Misread(
+                name is null ? _at : start,
+                name is null ? "there is nothing before this comma. Delete it" : $"{name} has no value");
+        }
         else if (Current is '=' or ':')
+        {
             Misread(isOnNextLine ? start : _at, isOnNextLine ? $"{name} has no value" : $"text with {Current} must be in quotes");
+        }
         if (Current == ',')
             _at++;
         else if (!IsEnd && name is not null)
@@ -284,7 +311,12 @@ internal sealed class FileText
             ReadValue(element, null);
             SkipBlank();
             if (_at == element)
-                throw Unreadable(_at, $"{Current} isn't allowed in a list, which begins in line {LineOf(start)}. Add the missing ], or put the text in quotes");
+            {
+                throw Unreadable(
+                    _at,
+                    $"{Current} isn't allowed in a list, which begins in line {LineOf(start)}. "
+                        + "Add the missing ], or put the text in quotes");
+            }
         }
         if (IsEnd)
             Misread(start, "the list that begins here isn't closed. Add the missing ]");
@@ -331,16 +363,23 @@ internal sealed class FileText
         _at++;
 
         // Without one of the marks, the next one has the opposite meaning.
-        if (_at > _text.Length || (_text.AsSpan(start, _at - start).Contains('\n') && !IsEnd && !char.IsWhiteSpace(Current) && !",]}.=:#/".Contains(Current)))
+        if (_at > _text.Length
+            || (_text.AsSpan(start, _at - start).Contains('\n') && !IsEnd && !char.IsWhiteSpace(Current)
+                && !",]}.=:#/".Contains(Current)))
+        {
             Misread(start, "a quotation mark is missing: the text that begins here ends in another line");
+        }
     }
 
     private void SkipEscape(int start)
     {
         const string Advice = "In quotes, write \\\\ instead of \\, or / in paths";
         var escaped = _at + 1 < _text.Length ? _text[_at + 1] : '\0';
-        if (!"\"\\/bfnrtu".Contains(escaped) || (escaped == 'u' && (_at + 6 > _text.Length || !_text[(_at + 2)..(_at + 6)].All(char.IsAsciiHexDigit))))
+        if (!"\"\\/bfnrtu".Contains(escaped)
+            || (escaped == 'u' && (_at + 6 > _text.Length || !_text[(_at + 2)..(_at + 6)].All(char.IsAsciiHexDigit))))
+        {
             throw Unreadable(_at, $"\\{escaped} has no meaning. {Advice}");
+        }
         if (_at == start + 3 && char.IsAsciiLetter(_text[start + 1]) && _text[start + 2] == ':' && char.IsAsciiLetter(escaped))
             Misread(_at, $"\\{escaped} isn't read as two characters. {Advice}");
         _at += 2;
@@ -356,7 +395,11 @@ internal sealed class FileText
                 return;
             var end = _text.IndexOf('\n', _at);
             if (_text.AsSpan(_at, (end < 0 ? _text.Length : end) - _at).TrimEnd('\r').Contains('\r'))
-                Misread(_at, "a comment ends at a line feed, which this file doesn't have. Save it with line endings of Linux or Windows");
+            {
+                Misread(
+                    _at,
+                    "a comment ends at a line feed, which this file doesn't have. Save it with line endings of Linux or Windows");
+            }
             _at = end < 0 ? _text.Length : end + 1;
         }
     }
@@ -370,13 +413,17 @@ internal sealed class FileText
     }
 
     // Akka's parser ends the value at such a space.
-    private bool IsBetweenLetters() => _at > 0 && _at + 1 < _text.Length && char.IsLetterOrDigit(_text[_at - 1]) && char.IsLetterOrDigit(_text[_at + 1]);
+    private bool IsBetweenLetters() =>
+        _at > 0 && _at + 1 < _text.Length && char.IsLetterOrDigit(_text[_at - 1]) && char.IsLetterOrDigit(_text[_at + 1]);
 
     /// <summary>Throws if no key can begin here.</summary>
     private void RefuseCharacter()
     {
         if (NotInText.Contains(Current) && Current is not ('"' or '{' or '}' or '[' or ']') && !IsComment && !IsAssignment)
-            throw Unreadable(_at, Current == ',' ? "this comma isn't allowed here. Delete it" : $"text with {Current} must be in quotes");
+        {
+            throw Unreadable(
+                _at, Current == ',' ? "this comma isn't allowed here. Delete it" : $"text with {Current} must be in quotes");
+        }
     }
 
     private void RefuseComma()

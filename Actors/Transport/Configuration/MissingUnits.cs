@@ -23,7 +23,10 @@ internal static class MissingUnits
         if (!IsDuration(key) || text is null)
             return null;
         if (double.TryParse(text, CultureInfo.InvariantCulture, out var number) && number > 0)
-            return ConfigurationProblem.Warning(name, text, $"the unit is missing, so it means {text} ms. Add one, such as ms or s");
+        {
+            return ConfigurationProblem.Warning(
+                name, text, $"the unit is missing, so it means {text} ms. Add one, such as ms or s");
+        }
         var hasTwoParts = text.AsSpan().Count(':') == 1;
         if (!hasTwoParts || !TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out var time) || time <= TimeSpan.Zero)
             return null;

@@ -1,8 +1,8 @@
 namespace ActorUdp.Configuration;
 
 /// <summary>
-/// Finds settings that are ignored, or have another value than it looks. A node starts with them and logs warnings, and <c>actorudp check</c>
-/// reports errors.
+/// Finds settings that are ignored, or have another value than it looks. A node starts with them and logs warnings, and
+/// <c>actorudp check</c> reports errors.
 /// </summary>
 internal static class Oversights
 {
@@ -24,14 +24,16 @@ internal static class Oversights
 
             // An application may have a configuration for each of its environments, and choose one.
             if (path == $"{OwnSection.Name}.akka"
-                || (key == OwnSection.Name && path != key && value.IsObject() && (isOfAkka || !hasSection) && !IsTransport(path, value)))
+                || (key == OwnSection.Name && path != key && value.IsObject()
+                    && (isOfAkka || !hasSection) && !IsTransport(path, value)))
             {
                 var parent = path[..^(key.Length + 1)];
                 var advice = $"is ignored, because section {key} belongs at the top level, not in {parent}. "
                     + "Check whether a } is missing before it";
                 problems.Add(Problem(path, advice, ProblemKind.UnknownKey));
             }
-            else if (path.StartsWith($"\"{OwnSection.Name}.", StringComparison.Ordinal) || path.StartsWith("\"akka.", StringComparison.Ordinal))
+            else if (path.StartsWith($"\"{OwnSection.Name}.", StringComparison.Ordinal)
+                || path.StartsWith("\"akka.", StringComparison.Ordinal))
             {
                 const string Advice = "is ignored, because a path must not be in quotes. Remove them";
                 problems.Add(Problem(path, Advice, ProblemKind.UnknownKey));
@@ -106,7 +108,9 @@ internal static class Oversights
     }
 
     private static bool IsTransport(string path, HoconValue section) =>
-        path == AkkaTransport && section.GetObject().Items.Keys is var keys && (keys.Contains("transport-class") || keys.All(_addressKeys.Contains));
+        path == AkkaTransport && section.GetObject().Items.Keys is var keys
+        && (keys.Contains("transport-class") || keys.All(_addressKeys.Contains));
 
-    private static ConfigurationProblem Problem(string key, string message, ProblemKind kind) => new(ProblemSeverity.Error, key, null, message, kind);
+    private static ConfigurationProblem Problem(string key, string message, ProblemKind kind) =>
+        new(ProblemSeverity.Error, key, null, message, kind);
 }

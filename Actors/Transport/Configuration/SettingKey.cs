@@ -27,11 +27,16 @@ internal class SettingKey(string name, SettingKind kind)
             return value;
         var text = SettingText.Read(found);
         var type = found.IsObject() ? "a section" : found.IsArray() ? "an array" : "null";
-        problems.Add(text is null ? Error(null, $"is {type}, but must be {Kind.Allowed}") : Error(Kind.Masked(text), $"must be {Kind.Allowed}{Advice(text)}"));
+        problems.Add(
+            text is null
+                ? Error(null, $"is {type}, but must be {Kind.Allowed}")
+                : Error(Kind.Masked(text), $"must be {Kind.Allowed}{Advice(text)}"));
         return null;
     }
 
-    private string Advice(string text) => (Typography.FindIn(text) ?? Kind.FindUnitProblem(text)) is { } advice ? $". {advice}" : "";
+    private string Advice(string text) =>
+        (Typography.FindIn(text) ?? Kind.FindUnitProblem(text)) is { } advice ? $". {advice}" : "";
 
-    protected ConfigurationProblem Error(string? value, string message) => new(ProblemSeverity.Error, FullName, value, message, ProblemKind.WrongValue);
+    protected ConfigurationProblem Error(string? value, string message) =>
+        new(ProblemSeverity.Error, FullName, value, message, ProblemKind.WrongValue);
 }

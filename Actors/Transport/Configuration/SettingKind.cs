@@ -16,7 +16,8 @@ namespace ActorUdp.Configuration;
 /// <param name="IsSecret">Whether values must not be logged.</param>
 /// <param name="IsList">Whether values are lists.</param>
 internal sealed record SettingKind(
-    string Allowed, Func<string, object?> Parse, Func<object, bool> IsAllowed, Func<object, string> Format, bool IsSecret = false, bool IsList = false)
+    string Allowed, Func<string, object?> Parse, Func<object, bool> IsAllowed,
+    Func<object, string> Format, bool IsSecret = false, bool IsList = false)
 {
     /// <summary>The value of a key that leaves the choice to the node.</summary>
     public const string Auto = "auto";
@@ -43,8 +44,10 @@ internal sealed record SettingKind(
         TextSettingAttribute { Kind: TextKind.Host } text => Host("a host name or an IP address", text.EmptyMeans, IsHost),
         TextSettingAttribute { Kind: TextKind.HostOrSocket } text =>
             Host("a host name, an IP address or unix:/path", text.EmptyMeans, value => IsHost(value) || IsSocket(value)),
-        TextSettingAttribute { Kind: TextKind.Path } text => Text($"a path, or empty for {text.EmptyMeans}", value => !value.Contains('\0')),
-        TextSettingAttribute { Kind: TextKind.Password } text => Text($"text, or empty for {text.EmptyMeans}", _ => true, isSecret: true),
+        TextSettingAttribute { Kind: TextKind.Path } text =>
+            Text($"a path, or empty for {text.EmptyMeans}", value => !value.Contains('\0')),
+        TextSettingAttribute { Kind: TextKind.Password } text =>
+            Text($"text, or empty for {text.EmptyMeans}", _ => true, isSecret: true),
         TextSettingAttribute { Kind: TextKind.Names } text => Names(text.EmptyMeans!),
         TextSettingAttribute text => Secret(text.EmptyMeans!),
         _ when Nullable.GetUnderlyingType(type) is { } chosen => OrAuto(Of(chosen, setting)),
@@ -58,14 +61,18 @@ internal sealed record SettingKind(
     };
 
     public static SettingKind Duration(string minimum, string maximum) =>
-        Range<TimeSpan>("a duration", minimum, maximum, text => SettingUnits.TryParseDuration(text, out var value) ? value : null, SettingUnits.Format) with
+        Range<TimeSpan>(
+            "a duration", minimum, maximum,
+            text => SettingUnits.TryParseDuration(text, out var value) ? value : null, SettingUnits.Format) with
         {
             Units = ["ms", "s", "m", "h", "d"],
             Largest = maximum,
         };
 
     public static SettingKind Size(string minimum, string maximum) =>
-        Range<long>("a size", minimum, maximum, text => SettingUnits.TryParseSize(text, out var value) ? value : null, SettingUnits.Format) with
+        Range<long>(
+            "a size", minimum, maximum, text => SettingUnits.TryParseSize(text, out var value) ? value : null,
+            SettingUnits.Format) with
         {
             Units = ["B", "MiB", "MB", "KiB", "kB"],
             Largest = maximum,
@@ -104,7 +111,11 @@ internal sealed record SettingKind(
         if (Units is not [var assumed, var usual, ..])
             return null;
         if (Parse($"{text} {usual}") is { } value)
-            return IsAllowed(value) ? $"The unit is missing, so {text} means {text} {assumed}. Write for example {text} {usual}" : null;
+        {
+            return IsAllowed(value)
+                ? $"The unit is missing, so {text} means {text} {assumed}. Write for example {text} {usual}"
+                : null;
+        }
         var unit = text.Trim().TrimStart("0123456789. ".ToCharArray());
         var isNumberAndWord = unit.Length < text.Trim().Length && unit.Length > 0 && unit.All(char.IsLetter);
         if (isNumberAndWord && Parse($"1 {unit}") is null)
@@ -148,7 +159,9 @@ internal sealed record SettingKind(
 
     private static SettingKind OrAuto(SettingKind chosen) => chosen with
     {
-        Allowed = chosen.Allowed.Contains(" or ", StringComparison.Ordinal) ? $"{Auto}, {chosen.Allowed}" : $"{Auto}, or {chosen.Allowed}",
+        Allowed = chosen.Allowed.Contains(" or ", StringComparison.Ordinal)
+            ? $"{Auto}, {chosen.Allowed}"
+            : $"{Auto}, or {chosen.Allowed}",
         Parse = text => text == Auto ? Auto : chosen.Parse(text),
         IsAllowed = value => value is Auto || chosen.IsAllowed(value),
         Format = value => value is Auto ? Auto : chosen.Format(value),
@@ -204,7 +217,8 @@ internal sealed record SettingKind(
         static string NameOf(object value) => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString()!);
     }
 
-    private static SettingKind Range<T>(string what, string minimum, string maximum, Func<string, T?> parse, Func<T, string> format)
+    private static SettingKind Range<T>(
+        string what, string minimum, string maximum, Func<string, T?> parse, Func<T, string> format)
         where T : struct, IComparable<T>
     {
         var lowest = parse(minimum)!.Value;
@@ -223,5 +237,6 @@ internal sealed record SettingKind(
         ? !value.StartsWith('[')
         : value.Length <= MaximumHostLength && Uri.CheckHostName(value) == UriHostNameType.Dns;
 
-    private static bool IsSocket(string value) => UnixEndPoint.IsUnix(value) && UnixEndPoint.IsPath(value[UnixEndPoint.Prefix.Length..]);
+    private static bool IsSocket(string value) =>
+        UnixEndPoint.IsUnix(value) && UnixEndPoint.IsPath(value[UnixEndPoint.Prefix.Length..]);
 }

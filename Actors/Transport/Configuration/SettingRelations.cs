@@ -48,19 +48,29 @@ internal static class SettingRelations
         new("must be 0 if hostname is a unix: address, which has no port",
             s => s.Port == 0 || !UnixEndPoint.IsUnix(s.Hostname), nameof(UdpSettings.Port), nameof(UdpSettings.Hostname)),
         new("must be empty if hostname is a unix: address, because peers dial the path of its file",
-            s => s.PublicHostname.Length == 0 || !UnixEndPoint.IsUnix(s.Hostname), nameof(UdpSettings.PublicHostname), nameof(UdpSettings.Hostname)),
+            s => s.PublicHostname.Length == 0 || !UnixEndPoint.IsUnix(s.Hostname),
+            nameof(UdpSettings.PublicHostname),
+            nameof(UdpSettings.Hostname)),
         new("must not be tcp if hostname is a unix: address",
-            s => s.Path != PathKind.Tcp || !UnixEndPoint.IsUnix(s.Hostname), nameof(UdpSettings.Path), nameof(UdpSettings.Hostname)),
+            s => s.Path != PathKind.Tcp || !UnixEndPoint.IsUnix(s.Hostname),
+            nameof(UdpSettings.Path),
+            nameof(UdpSettings.Hostname)),
         new("must differ from the node's own port, which TCP already uses",
-            s => s.FastFailoverPort == 0 || s.FastFailoverPort != s.Port, nameof(UdpSettings.FastFailoverPort), nameof(UdpSettings.Port)),
+            s => s.FastFailoverPort == 0 || s.FastFailoverPort != s.Port,
+            nameof(UdpSettings.FastFailoverPort),
+            nameof(UdpSettings.Port)),
         new("must be more than 3 × heartbeat-interval; otherwise, a lost heartbeat or two make a peer unreachable",
-            s => s.UnreachableTimeout > 3 * s.HeartbeatInterval, nameof(UdpSettings.UnreachableTimeout), nameof(UdpSettings.HeartbeatInterval))
+            s => s.UnreachableTimeout > 3 * s.HeartbeatInterval,
+            nameof(UdpSettings.UnreachableTimeout),
+            nameof(UdpSettings.HeartbeatInterval))
         {
             First = s => 5 * s.HeartbeatInterval,
             Second = s => s.UnreachableTimeout / 5,
         },
         new("must be at least unreachable-timeout; otherwise, messages are given up before their peer is reported unreachable",
-            s => s.GiveUpTimeout >= s.UnreachableTimeout, nameof(UdpSettings.GiveUpTimeout), nameof(UdpSettings.UnreachableTimeout))
+            s => s.GiveUpTimeout >= s.UnreachableTimeout,
+            nameof(UdpSettings.GiveUpTimeout),
+            nameof(UdpSettings.UnreachableTimeout))
         {
             First = s => 2 * s.UnreachableTimeout,
             Second = s => s.GiveUpTimeout,
@@ -90,7 +100,9 @@ internal static class SettingRelations
             Second = s => (long)s.ControlMaximumMessageSize,
         },
         new("must not be more than socket-receive-buffer; otherwise, no full datagram can arrive",
-            s => s.DatagramSize <= s.SocketReceiveBuffer, nameof(UdpSettings.DatagramSize), nameof(UdpSettings.SocketReceiveBuffer)),
+            s => s.DatagramSize <= s.SocketReceiveBuffer,
+            nameof(UdpSettings.DatagramSize),
+            nameof(UdpSettings.SocketReceiveBuffer)),
         new("must not be more than socket-send-buffer; otherwise, no full datagram can be sent",
             s => s.DatagramSize <= s.SocketSendBuffer, nameof(UdpSettings.DatagramSize), nameof(UdpSettings.SocketSendBuffer)),
         new("must not be more than receive-queue; otherwise, every full datagram is dropped",
@@ -98,19 +110,25 @@ internal static class SettingRelations
         new("must be at least 2 × datagram-size; otherwise, the first loss stops the sender until a timeout",
             s => s.FixedWindow >= 2L * s.DatagramSize, nameof(UdpSettings.FixedWindow), nameof(UdpSettings.DatagramSize)),
         new("must be less than handshake-timeout; otherwise, a lost Hello is never repeated",
-            s => s.HandshakeRetryInterval < s.HandshakeTimeout, nameof(UdpSettings.HandshakeRetryInterval), nameof(UdpSettings.HandshakeTimeout))
+            s => s.HandshakeRetryInterval < s.HandshakeTimeout,
+            nameof(UdpSettings.HandshakeRetryInterval),
+            nameof(UdpSettings.HandshakeTimeout))
         {
             First = s => s.HandshakeTimeout / 2,
             Second = s => 5 * s.HandshakeRetryInterval,
         },
         new("must be more than handshake-retry-interval; otherwise, a repeated Hello carries an expired cookie",
-            s => s.CookieLifetime > s.HandshakeRetryInterval, nameof(UdpSettings.CookieLifetime), nameof(UdpSettings.HandshakeRetryInterval))
+            s => s.CookieLifetime > s.HandshakeRetryInterval,
+            nameof(UdpSettings.CookieLifetime),
+            nameof(UdpSettings.HandshakeRetryInterval))
         {
             First = s => 10 * s.HandshakeRetryInterval,
             Second = s => s.CookieLifetime / 2,
         },
         new("must not be more than reconnect-backoff.maximum",
-            s => s.ReconnectBackoff <= s.ReconnectBackoffMaximum, nameof(UdpSettings.ReconnectBackoff), nameof(UdpSettings.ReconnectBackoffMaximum))
+            s => s.ReconnectBackoff <= s.ReconnectBackoffMaximum,
+            nameof(UdpSettings.ReconnectBackoff),
+            nameof(UdpSettings.ReconnectBackoffMaximum))
         {
             First = s => s.ReconnectBackoffMaximum,
             Second = s => s.ReconnectBackoff,
@@ -123,9 +141,13 @@ internal static class SettingRelations
             Second = s => s.RestartMinimumBackoff,
         },
         new("must not be empty if tls.certificate.use-thumbprint-over-file is on",
-            s => s.TlsThumbprint.Length > 0 || !s.TlsUseThumbprintOverFile, nameof(UdpSettings.TlsThumbprint), nameof(UdpSettings.TlsUseThumbprintOverFile)),
+            s => s.TlsThumbprint.Length > 0 || !s.TlsUseThumbprintOverFile,
+            nameof(UdpSettings.TlsThumbprint),
+            nameof(UdpSettings.TlsUseThumbprintOverFile)),
         new("must be [] if tls.suppress-validation is on; otherwise, anyone can create a certificate with these names",
-            s => s.TlsPeerNames.Count == 0 || !s.TlsSuppressValidation, nameof(UdpSettings.TlsPeerNames), nameof(UdpSettings.TlsSuppressValidation)),
+            s => s.TlsPeerNames.Count == 0 || !s.TlsSuppressValidation,
+            nameof(UdpSettings.TlsPeerNames),
+            nameof(UdpSettings.TlsSuppressValidation)),
         NeedsClusterFeatures(nameof(UdpSettings.FastFailover), "off", s => s.FastFailover),
         NeedsClusterFeatures(nameof(UdpSettings.BusyNodePatience), "off", s => s.BusyNodePatience > TimeSpan.Zero),
         NeedsClusterFeatures(nameof(UdpSettings.LosslessHandOff), "auto or off", s => s.IsHandOffChosen),
@@ -133,7 +155,8 @@ internal static class SettingRelations
     ];
 
     /// <summary>
-    /// Changes defaults that conflict with settings, so that each setting can be changed alone. Conflicts between settings remain.
+    /// Changes defaults that conflict with settings, so that each setting can be changed alone.
+    /// Conflicts between settings remain.
     /// </summary>
     /// <param name="settings">The settings, which no other code uses yet.</param>
     /// <param name="isSet">Whether a value isn't a default.</param>

@@ -4,7 +4,8 @@ namespace ActorUdp.Configuration;
 internal static class SettingsReader
 {
     /// <summary>
-    /// Reads section <c>actor-udp</c> of a whole configuration. Nodes start with this method, so that they and <c>actorudp check</c> agree.
+    /// Reads section <c>actor-udp</c> of a whole configuration. Nodes start with this method, so that they and
+    /// <c>actorudp check</c> agree.
     /// </summary>
     /// <param name="root">The configuration.</param>
     /// <param name="problems">Receives what prevents the start.</param>
@@ -18,7 +19,8 @@ internal static class SettingsReader
         problems.AddRange(MisspeltSecrets.BesideSection(root, () => settings));
         warnings = root.IsEmpty
             ? []
-            : [.. Oversights.Find(root).Concat(UnknownKeys.InPlaceOfSection(root)).Concat(UnknownKeys.InSection(section)).DistinctBy(problem => problem.Key)];
+            : [.. Oversights.Find(root).Concat(UnknownKeys.InPlaceOfSection(root))
+                .Concat(UnknownKeys.InSection(section)).DistinctBy(problem => problem.Key)];
         return settings;
     }
 
@@ -69,7 +71,8 @@ internal static class SettingsReader
     /// <summary>Finds invalid and conflicting values.</summary>
     public static List<ConfigurationProblem> Check(UdpSettings settings)
     {
-        List<ConfigurationProblem> problems = [.. SettingKeys.All.Select(key => key.Check(settings)).OfType<ConfigurationProblem>()];
+        List<ConfigurationProblem> problems =
+            [.. SettingKeys.All.Select(key => key.Check(settings)).OfType<ConfigurationProblem>()];
         AddRelations(settings, problems);
         return problems;
     }

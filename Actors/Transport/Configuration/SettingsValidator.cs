@@ -19,7 +19,8 @@ public static class SettingsValidator
         ArgumentNullException.ThrowIfNull(config);
         List<ConfigurationProblem> problems = [];
         var settings = SettingsReader.ReadRoot(config, problems, defaults, out var warnings);
-        var explained = problems.Where(problem => problem.Kind == ProblemKind.UnknownKey).Select(problem => problem.Key).ToHashSet();
+        var explained =
+            problems.Where(problem => problem.Kind == ProblemKind.UnknownKey).Select(problem => problem.Key).ToHashSet();
         problems.AddRange(warnings.Where(one => !explained.Contains(one.Key)).OrderByDescending(problem => problem.Severity));
         problems.AddRange(MachineLimits.Check(settings));
         return problems;
@@ -58,7 +59,8 @@ public static class SettingsValidator
             var config = ConfigurationFile.Load(path, text, file =>
             {
                 isMisleading |= file.IsMisleading;
-                problems.AddRange(file.Problems.Select(problem => problem.Key == Path.GetFullPath(path) ? problem with { Key = path } : problem));
+                problems.AddRange(file.Problems.Select(
+                    problem => problem.Key == Path.GetFullPath(path) ? problem with { Key = path } : problem));
                 include ??= file.FirstInclude;
             });
 
@@ -66,11 +68,15 @@ public static class SettingsValidator
                 problems.Add(Include(path, line));
 
             // A problem with a line number needs no second report with the key.
-            return isMisleading ? problems : [.. problems, .. check(config).Where(other => !problems.Any(problem => problem.Message.EndsWith($": {other.Message}", StringComparison.Ordinal)))];
+            return isMisleading
+                ? problems
+                : [.. problems, .. check(config).Where(other =>
+                    !problems.Any(problem => problem.Message.EndsWith($": {other.Message}", StringComparison.Ordinal)))];
         }
         catch (ArgumentException e)
         {
-            return [new ConfigurationProblem(ProblemSeverity.Error, path, null, $"is not a path: {e.Message}", ProblemKind.Syntax)];
+            return [new ConfigurationProblem(
+                ProblemSeverity.Error, path, null, $"is not a path: {e.Message}", ProblemKind.Syntax)];
         }
         catch (ConfigurationException e)
         {
@@ -119,13 +125,16 @@ public static class SettingsValidator
         {
             // The message begins with the key.
             const string Section = $"{SettingKeys.Section}.tls";
-            return [new(ProblemSeverity.Error, Section, null, e.Message.Replace($"{Section}.", "", StringComparison.Ordinal), ProblemKind.Certificate)];
+            return [new(
+                ProblemSeverity.Error, Section, null,
+                e.Message.Replace($"{Section}.", "", StringComparison.Ordinal), ProblemKind.Certificate)];
         }
     }
 
     private static ConfigurationProblem Include(string path, int line)
     {
-        const string Message = "include only works if the program reads this file with ConfigurationFile.Load(path). Otherwise, Akka.NET fails with a NullReferenceException";
+        const string Message = "include only works if the program reads this file with ConfigurationFile.Load(path). "
+            + "Otherwise, Akka.NET fails with a NullReferenceException";
         return new(ProblemSeverity.Warning, path, null, $"line {line}: {Message}", ProblemKind.Unverified);
     }
 }

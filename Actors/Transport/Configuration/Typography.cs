@@ -1,7 +1,8 @@
 namespace ActorUdp.Configuration;
 
 /// <summary>
-/// Characters that look like others, such as the quotation marks of word processors and web pages. HOCON treats them as ordinary text.
+/// Characters that look like others, such as the quotation marks of word processors and web pages.
+/// HOCON treats them as ordinary text.
 /// </summary>
 internal static class Typography
 {
@@ -20,7 +21,9 @@ internal static class Typography
         return null;
     }
 
-    /// <summary>Says what to do if such a character begins or ends a text, in which others may be intended. Returns null if not.</summary>
+    /// <summary>
+    /// Says what to do if such a character begins or ends a text, in which others may be intended. Returns null if not.
+    /// </summary>
     public static string? FindAround(string text)
     {
         if (text is ['\'', _, .., '\''])

@@ -117,8 +117,8 @@ public sealed record UdpSettings : ProtocolSettings
     public TimeSpan TlsRefreshInterval { get; init => field = Choose(value); } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Messages that nodes exchange in a fast format instead of Akka's default: assemblies, namespaces or types. Only for Akka.Remote, with the
-    /// package ActorUdp.FastMessages.
+    /// Messages that nodes exchange in a fast format instead of Akka's default: assemblies, namespaces or types. Only for
+    /// Akka.Remote, with the package ActorUdp.FastMessages.
     /// </summary>
     [TextSetting("fast-messages", TextKind.Names, "none")]
     public TextList FastMessages { get; init => field = Choose(value); } = [];
@@ -130,7 +130,9 @@ public sealed record UdpSettings : ProtocolSettings
     [TextSetting("thread-safe-serializers", TextKind.Names, "none")]
     public TextList ThreadSafeSerializers { get; init => field = Choose(value); } = [];
 
-    /// <summary>Whether an Akka cluster removes a member at once when most members can prove that its process has ended.</summary>
+    /// <summary>
+    /// Whether an Akka cluster removes a member at once when most members can prove that its process has ended.
+    /// </summary>
     [Setting("fast-failover")]
     public bool FastFailover { get; init => field = Choose(value); }
 
@@ -273,7 +275,9 @@ public sealed record UdpSettings : ProtocolSettings
             + "Use UdpSettings.Bind(section.AsEnumerable(makePathsRelative: true)).");
     }
 
-    /// <summary>The setting <c>dns-use-ipv6</c> of the transport that has this node's address. Null without Akka.Remote.</summary>
+    /// <summary>
+    /// The setting <c>dns-use-ipv6</c> of the transport that has this node's address. Null without Akka.Remote.
+    /// </summary>
     internal bool? PrefersIPv6 { get; init; }
 
     /// <summary>Decides the <see cref="GracePeriod"/> unless that is set.</summary>
@@ -291,8 +295,8 @@ public sealed record UdpSettings : ProtocolSettings
     internal bool HoldsMessagesLong => _holdMessages == true;
 
     /// <summary>
-    /// The reference configuration, akka.hocon, with section <c>actor-udp</c> at its root. Where a default depends on the node, the file
-    /// says <c>auto</c>. Reading such a key returns the default without Akka.Remote, but a node still chooses its own.
+    /// The reference configuration, akka.hocon, with section <c>actor-udp</c> at its root. Where a default depends on the node,
+    /// the file says <c>auto</c>. Reading such a key returns the default without Akka.Remote, but a node still chooses its own.
     /// None of its values overrides one that the application has set.
     /// </summary>
     public static Config DefaultConfig() => SettingKeys.Reference();
@@ -323,8 +327,8 @@ public sealed record UdpSettings : ProtocolSettings
     /// <c>UdpSettings.Bind(section.AsEnumerable(makePathsRelative: true))</c>. .NET's own <c>Get</c> and <c>Bind</c> are refused.
     /// </summary>
     /// <param name="values">
-    /// Names and values. A name is that of a property or of a key, such as <c>OverflowQueue</c> or <c>SendQueue:Overflow</c>. A value
-    /// is written as in .NET or as in akka.hocon, also <c>auto</c>.
+    /// Names and values. A name is that of a property or of a key, such as <c>OverflowQueue</c> or <c>SendQueue:Overflow</c>. A
+    /// value is written as in .NET or as in akka.hocon, also <c>auto</c>.
     /// </param>
     /// <exception cref="ConfigurationException">Names are unknown, or values are invalid. The message lists each one.</exception>
     public static UdpSettings Bind(IEnumerable<KeyValuePair<string, string?>> values)

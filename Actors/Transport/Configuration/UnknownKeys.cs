@@ -50,7 +50,8 @@ internal static class UnknownKeys
 
         // The edit distance doesn't find abbreviations and keys in the wrong section.
         var last = name[(name.LastIndexOf('.') + 1)..];
-        var other = names.Where(candidate => candidate.StartsWith(name, StringComparison.Ordinal)).MinBy(candidate => candidate.Length)
+        var other = names.Where(candidate => candidate.StartsWith(name, StringComparison.Ordinal)).MinBy(candidate =>
+            candidate.Length)
             ?? names.FirstOrDefault(candidate => candidate == last || candidate.EndsWith($".{last}", StringComparison.Ordinal));
         return other is null ? null : $"{OwnSection.Name}.{other}";
     }

@@ -16,7 +16,8 @@ internal sealed class DiscardedMessages(TransportClock clock)
 
     /// <param name="type">What the sender calls the type; null if that isn't known.</param>
     /// <param name="reason">The reason.</param>
-    public void OnDropped(string? type, MessageDropReason reason) => _dropped.Add((type is null ? null : ShortText.Of(type), reason));
+    public void OnDropped(string? type, MessageDropReason reason) =>
+        _dropped.Add((type is null ? null : ShortText.Of(type), reason));
 
     public IEnumerable<Problem> Problems()
     {
@@ -32,7 +33,8 @@ internal sealed class DiscardedMessages(TransportClock clock)
             // A restart can also leave messages for an old address.
             var isBad = reason != MessageDropReason.UnknownRecipient;
             var ofType = type is null ? "" : $" of type {type}";
-            yield return Problem.BadOrNote(isBad, NodeProblemKind.MessagesDiscarded, $"Received messages{ofType}: {count} discarded ({reason}).");
+            yield return Problem.BadOrNote(
+                isBad, NodeProblemKind.MessagesDiscarded, $"Received messages{ofType}: {count} discarded ({reason}).");
         }
     }
 

@@ -4,8 +4,8 @@ using ActorUdp.Timing;
 namespace ActorUdp.Diagnostics;
 
 /// <summary>
-/// Decides whether to log a problem of a peer: once a minute for each peer and subject, such as the type of a message. Other nodes can cause any
-/// number of problems, so the number of lines is limited. Thread-safe.
+/// Decides whether to log a problem of a peer: once a minute for each peer and subject, such as the type of a message. Other
+/// nodes can cause any number of problems, so the number of lines is limited. Thread-safe.
 /// </summary>
 internal sealed class LogLimiter<TPeer>(TransportClock clock)
     where TPeer : notnull

@@ -72,7 +72,9 @@ internal sealed record RequestFigures(string Type, string Recipient, string Node
 
     public long Overdue { get; init; }
 
-    /// <summary>Overdue requests without a timeout that have been open twice as long as the slowest of the last answers took.</summary>
+    /// <summary>
+    /// Overdue requests without a timeout that have been open twice as long as the slowest of the last answers took.
+    /// </summary>
     public long Stuck { get; init; }
 
     /// <summary>The requests that end now, per second.</summary>

@@ -1,6 +1,8 @@
 namespace ActorUdp.Diagnostics;
 
-/// <summary>What can be wrong with a node. Causes come before their effects. The names are values of a metric's attribute.</summary>
+/// <summary>
+/// What can be wrong with a node. Causes come before their effects. The names are values of a metric's attribute.
+/// </summary>
 internal enum NodeProblemKind
 {
     ShutDown,

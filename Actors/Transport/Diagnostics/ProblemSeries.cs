@@ -16,7 +16,8 @@ internal sealed class ProblemSeries
 
     public (Key Key, long Count)[] Count(IEnumerable<Problem> problems)
     {
-        var current = problems.ToLookup(problem => KeyOf(problem, problem.Recipient is "" ? "" : _recipients.Of(problem.Recipient)));
+        var current = problems.ToLookup(
+            problem => KeyOf(problem, problem.Recipient is "" ? "" : _recipients.Of(problem.Recipient)));
         lock (_known)
         {
             _known.UnionWith(current.Select(group => group.Key));

@@ -18,7 +18,8 @@ internal sealed class SecurityFigures(TransportTls? tls, Func<ILookup<PeerAddres
     public KeyProblem? Problem => tls?.Problem?.Kind;
 
     public IEnumerable<(string, long)> Modes => Enum.GetValues<TlsMode>()
-        .Select(mode => (mode == TlsMode.Auto ? "off" : ModeRules.NameOf(mode), mode == (tls?.Node.Mode ?? TlsMode.Auto) ? 1L : 0));
+        .Select(
+            mode => (mode == TlsMode.Auto ? "off" : ModeRules.NameOf(mode), mode == (tls?.Node.Mode ?? TlsMode.Auto) ? 1L : 0));
 
     public IEnumerable<(string, long)> Peers => Count(_ofPeers, issuers().SelectMany(peer => peer));
 

@@ -39,5 +39,6 @@ internal static class ShortText
     private static string Visible(Rune letter) => IsInvisible(letter) ? "?" : $"{letter}";
 
     private static bool IsInvisible(Rune letter) => letter.Value is not (NonJoiner or Joiner) && Rune.GetUnicodeCategory(letter)
-        is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
+        is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator
+            or UnicodeCategory.ParagraphSeparator;
 }

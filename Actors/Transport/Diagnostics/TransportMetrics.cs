@@ -41,7 +41,8 @@ internal static class TransportMetrics
         tags: null,
         new InstrumentAdvice<double>
         {
-            HistogramBucketBoundaries = [0.000_05, 0.000_1, 0.000_25, 0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5],
+            HistogramBucketBoundaries =
+                [0.000_05, 0.000_1, 0.000_25, 0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5],
         });
 
     private static readonly Histogram<double> _failover = _meter.CreateHistogram(
@@ -59,23 +60,27 @@ internal static class TransportMetrics
     {
         Counter("actorudp.message.sent", "{message}", "Messages accepted for sending.", node =>
             node.SendTotals.Read().Messages + node.Counters.Consensus.FurtherSent);
-        Counter("actorudp.message.delivered", "{message}", "Received messages delivered to actors and handlers.", node => node.Counters.MessagesDelivered);
+        Counter("actorudp.message.delivered", "{message}", "Received messages delivered to actors and handlers.", node =>
+            node.Counters.MessagesDelivered);
         Counter(
             Undelivered,
             "{message}",
             "Messages that were not sent, or sent but not confirmed.",
             ErrorType,
             node => [.. By<UndeliveredReason>(node.Counters.Of), .. By<UnsentReason>(node.Counters.Of)]);
-        Counter(Dropped, "{message}", "Received messages that could not be delivered.", ErrorType, node => By<MessageDropReason>(node.Counters.Of));
+        Counter(Dropped, "{message}", "Received messages that could not be delivered.", ErrorType, node =>
+            By<MessageDropReason>(node.Counters.Of));
         Counter(
             RejectedHandshakes,
             "{handshake}",
             "Handshakes that this node or its peer rejected.",
             ErrorType,
             node => [.. By<RejectReason>(node.Counters.Of), .. By<SecureExchangeProblem>(node.Counters.Of, "tls_")]);
-        Counter("actorudp.packet.sent", "{packet}", "Datagrams sent on connections to peers.", node => node.SendTotals.Read().Packets);
+        Counter("actorudp.packet.sent", "{packet}", "Datagrams sent on connections to peers.", node =>
+            node.SendTotals.Read().Packets);
         Counter("actorudp.packet.lost", "{packet}", "Datagrams of these that were lost.", node => node.SendTotals.Read().Lost);
-        Counter("actorudp.message.retransmitted", "By", "Bytes of messages that were sent again.", node => node.SendTotals.Read().Retransmitted);
+        Counter("actorudp.message.retransmitted", "By", "Bytes of messages that were sent again.", node =>
+            node.SendTotals.Read().Retransmitted);
         Amount("actorudp.queue.size", "By", "Messages that wait to be sent or confirmed.", "actorudp.queue.name", Queues);
         Amount("actorudp.message.unserialized", "{message}", "Messages of shard regions that wait for a serializer.", node =>
             node.UnserializedMessages());
@@ -101,21 +106,24 @@ internal static class TransportMetrics
             node.BusyThreads());
         Amount("actorudp.connection.inbound", "{connection}", "Connections from peers.", node => node.InboundConnections());
         Counter(
-            "actorudp.network.io", "By", "UDP payload.", Direction, node => [("transmit", node.Counters.BytesSent), ("receive", node.Counters.BytesReceived)]);
+            "actorudp.network.io", "By", "UDP payload.", Direction,
+            node => [("transmit", node.Counters.BytesSent), ("receive", node.Counters.BytesReceived)]);
         Counter(
             "actorudp.network.datagrams",
             "{datagram}",
             "Datagrams, including acknowledgements and invalid ones.",
             Direction,
             node => [("transmit", node.Counters.DatagramsSent), ("receive", node.Counters.DatagramsReceived)]);
-        Counter("actorudp.network.dropped", "{datagram}", "Datagrams that arrived and were not used.", ErrorType, DroppedDatagrams);
+        Counter(
+            "actorudp.network.dropped", "{datagram}", "Datagrams that arrived and were not used.", ErrorType, DroppedDatagrams);
         Counter(
             "actorudp.network.errors",
             "{error}",
             "Errors that the system reported.",
             ErrorType,
             node => [("send_failed", node.Counters.SendErrors), ("unreachable", node.Counters.NetworkErrors)]);
-        Counter("actorudp.network.delayed", "{send}", "Sends that waited for a full send buffer.", node => node.Counters.SendsHeldBack);
+        Counter("actorudp.network.delayed", "{send}", "Sends that waited for a full send buffer.", node =>
+            node.Counters.SendsHeldBack);
         Amount("actorudp.tls.mode", "{node}", "1 for the mode of this node.", "actorudp.tls.mode.name", node =>
             node.Security.Modes);
         Amount("actorudp.tls.peers", "{peer}", "Connected peers by issuer; none: no TLS.", IssuerName, node =>

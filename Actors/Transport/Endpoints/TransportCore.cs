@@ -15,7 +15,9 @@ internal sealed class TransportCore : IDisposable
     private readonly LinkConnections _linkConnections;
     private readonly IAkkaReceivers? _remoting;
 
-    /// <param name="services">Those of the node. They exist before any thread starts, because invalid settings make them throw.</param>
+    /// <param name="services">
+    /// Those of the node. They exist before any thread starts, because invalid settings make them throw.
+    /// </param>
     /// <param name="remoting">Akka's remoting on this transport, or null.</param>
     public TransportCore(NodeServices services, IRemotingEntrance? remoting)
     {
@@ -53,7 +55,8 @@ internal sealed class TransportCore : IDisposable
         var numbers = new NumberBudget(() => Outbound!.SelectMany(link => link.Numbered.Tables));
         var channelParts = new ChannelLinkParts(Inbound, Sockets, WebSockets);
         _linkConnections = new LinkConnections(services, ConnectionFactory, Connections, numbers);
-        Outbound = new OutboundLinks(services, Threads, Inbound, _linkConnections, Listener, Sockets, Refused, channelParts, remoting?.Links);
+        Outbound = new OutboundLinks(
+            services, Threads, Inbound, _linkConnections, Listener, Sockets, Refused, channelParts, remoting?.Links);
         RefusedDialers = new RefusedDialers(Outbound, Inbound, Refused);
         Security = new PeerSecurity(services, Outbound, Inbound);
     }

@@ -7,7 +7,9 @@ using ActorUdp.Timing;
 
 namespace ActorUdp;
 
-/// <summary>Counts, publishes and logs what happens to this node: to its sockets, to dialers, and to received messages. Thread-safe.</summary>
+/// <summary>
+/// Counts, publishes and logs what happens to this node: to its sockets, to dialers, and to received messages. Thread-safe.
+/// </summary>
 internal sealed class NodeLog(TransportClock clock, TransportCounters counters, EventQueue events, ILoggingAdapter log)
 {
     private readonly LogLimiter<PeerAddress> _drops = new(clock);
@@ -20,8 +22,8 @@ internal sealed class NodeLog(TransportClock clock, TransportCounters counters, 
     public bool NamesEachDialer { get; init; }
 
     /// <summary>
-    /// Reports a received message that can't be delivered. Peers cause this, so that only one message a minute is logged for each peer, reason
-    /// and subject.
+    /// Reports a received message that can't be delivered. Peers cause this, so that only one message a minute is logged for each
+    /// peer, reason and subject.
     /// </summary>
     /// <param name="dropped">The event.</param>
     /// <param name="subject">The type or the recipient, whichever is the reason.</param>
@@ -73,8 +75,14 @@ internal sealed class NodeLog(TransportClock clock, TransportCounters counters, 
         if (rejection.Reason == RejectReason.TlsMismatch)
         {
             OnFailedHandshake(path, tls == TlsPolicy.Required
-                ? new(SecureExchangeProblem.NoCertificate, "the node has dialed without TLS, which this node requires. Configure TLS there.", "")
-                : new(SecureExchangeProblem.NoAgreement, "the node has dialed with TLS, but this node has no certificate. Configure TLS here.", ""));
+                ? new(
+                    SecureExchangeProblem.NoCertificate,
+                    "the node has dialed without TLS, which this node requires. Configure TLS there.",
+                    "")
+                : new(
+                    SecureExchangeProblem.NoAgreement,
+                    "the node has dialed with TLS, but this node has no certificate. Configure TLS here.",
+                    ""));
             return;
         }
         var peer = PeerAddress.Parse(path.ToString());

@@ -66,9 +66,12 @@ internal static class ReasonText
     /// <summary>Why messages use TCP, and what to do.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="port">Its port.</param>
-    /// <param name="hasSmallMtu">Whether the system refuses to send even the smallest Hello over UDP, because of its size.</param>
+    /// <param name="hasSmallMtu">
+    /// Whether the system refuses to send even the smallest Hello over UDP, because of its size.
+    /// </param>
     public static string OfTcp(string peer, int? port, bool hasSmallMtu) => hasSmallMtu
-        ? $"The MTU of the network to {peer} is too small for UDP. Messages to it use TCP. To use UDP, raise the MTU of this machine's interface, such as a VPN, to {_smallestMtu}."
+        ? $"The MTU of the network to {peer} is too small for UDP. Messages to it use TCP. "
+            + $"To use UDP, raise the MTU of this machine's interface, such as a VPN, to {_smallestMtu}."
         : $"{peer} doesn't respond over UDP. Messages to it use TCP until it does. "
             + "Either the network drops the datagrams, or the node is overloaded. "
             + $"Check that UDP port {port} is open in both directions, for datagrams of {Datagram.HelloMinimumSize} bytes.";
@@ -88,7 +91,8 @@ internal static class ReasonText
     /// <param name="peer">The name of the peer.</param>
     /// <param name="limit">How long the messages wait.</param>
     public static string OfSilence(string peer, TimeSpan limit) =>
-        $"{Of(UnavailableReason.Silent, peer)}. Messages to it wait for {SettingUnits.Format(limit)} at most (actor-udp.give-up-timeout). "
+        $"{Of(UnavailableReason.Silent, peer)}. Messages to it wait for {SettingUnits.Format(limit)} at most "
+        + "(actor-udp.give-up-timeout). "
         + "Akka gives them up earlier if it watches an actor there, or removes the node from the cluster. "
         + "Check that the node is running, and its network.";
 

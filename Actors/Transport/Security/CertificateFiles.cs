@@ -43,7 +43,8 @@ internal sealed class CertificateFiles
         {
             return
             [
-                .. Directory.EnumerateFiles(path).Where(file => _extensions.Contains(Path.GetExtension(file).ToLowerInvariant())).Order(),
+                .. Directory.EnumerateFiles(path)
+                    .Where(file => _extensions.Contains(Path.GetExtension(file).ToLowerInvariant())).Order(),
             ];
         }
         var key = Path.ChangeExtension(path, KeyExtension);

@@ -40,7 +40,8 @@ internal sealed class CertificateSource(UdpSettings settings, TlsOptions options
     }
 
     private Loaded<NodeCertificate> Choose(
-        List<(X509Certificate2 Certificate, string File)> candidates, X509Certificate2Collection others, List<string> problems, string origin)
+        List<(X509Certificate2 Certificate, string File)> candidates,
+        X509Certificate2Collection others, List<string> problems, string origin)
     {
         List<(X509Certificate2 Certificate, string File)> valid = [], outOfDate = [];
         List<string> dates = [];
@@ -103,7 +104,8 @@ internal sealed class CertificateSource(UdpSettings settings, TlsOptions options
 
             // Texts copied from Windows contain spaces and invisible characters.
             var thumbprint = string.Concat(settings.TlsThumbprint.Where(char.IsAsciiHexDigit));
-            return [.. store.Certificates.Find(X509FindType.FindByThumbprint, thumbprint, validOnly: false).Select(certificate => (certificate, $"store {name}"))];
+            return [.. store.Certificates.Find(X509FindType.FindByThumbprint, thumbprint, validOnly: false).Select(certificate =>
+                (certificate, $"store {name}"))];
         }
         catch (CryptographicException e)
         {

@@ -37,7 +37,8 @@ internal sealed class LocalAuthority : IDisposable
             request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, critical: true));
             request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
             request.CertificateExtensions.Add(
-                new X509EnhancedKeyUsageExtension([new Oid(ServerAuthentication), new Oid(ClientAuthentication)], critical: false));
+                new X509EnhancedKeyUsageExtension(
+                    [new Oid(ServerAuthentication), new Oid(ClientAuthentication)], critical: false));
             if (NamesOf([.. hosts ?? [name]]) is { } names)
                 request.CertificateExtensions.Add(names);
         });
@@ -55,14 +56,16 @@ internal sealed class LocalAuthority : IDisposable
     public static string ExportKeyPem(X509Certificate2 certificate)
     {
         ArgumentNullException.ThrowIfNull(certificate);
-        using var key = certificate.GetECDsaPrivateKey() ?? throw new ArgumentException("the certificate has no ECDSA key", nameof(certificate));
+        using var key = certificate.GetECDsaPrivateKey()
+            ?? throw new ArgumentException("the certificate has no ECDSA key", nameof(certificate));
         return key.ExportPkcs8PrivateKeyPem() + "\n";
     }
 
     public void Dispose() => Certificate.Dispose();
 
     private static X509Certificate2 Create(
-        string name, LocalAuthority? issuer, DateTimeOffset? notBefore, DateTimeOffset notAfter, Action<CertificateRequest> describe)
+        string name, LocalAuthority? issuer, DateTimeOffset? notBefore,
+        DateTimeOffset notAfter, Action<CertificateRequest> describe)
     {
         var subject = new X500DistinguishedNameBuilder();
         subject.AddCommonName(name);

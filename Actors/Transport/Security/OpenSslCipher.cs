@@ -29,7 +29,9 @@ internal sealed unsafe class OpenSslCipher : IPacketCipher
     ~OpenSslCipher() => Free();
 
     /// <summary>Creates the fastest cipher of this operating system.</summary>
-    public static Func<byte[], IPacketCipher> Create { get; } = IsUsable() ? key => new OpenSslCipher(key) : key => new FrameworkCipher(key);
+    public static Func<byte[], IPacketCipher> Create { get; } = IsUsable()
+        ? key => new OpenSslCipher(key)
+        : key => new FrameworkCipher(key);
 
     public void Seal(ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> header, Span<byte> body, Span<byte> tag)
     {
@@ -48,7 +50,8 @@ internal sealed unsafe class OpenSslCipher : IPacketCipher
         GC.KeepAlive(this);
     }
 
-    public bool TryOpen(ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> header, ReadOnlySpan<byte> body, ReadOnlySpan<byte> tag, Span<byte> target)
+    public bool TryOpen(
+        ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> header, ReadOnlySpan<byte> body, ReadOnlySpan<byte> tag, Span<byte> target)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(target.Length, body.Length, nameof(target));
         int length;
@@ -80,12 +83,14 @@ internal sealed unsafe class OpenSslCipher : IPacketCipher
             return false;
         try
         {
-            byte[] key = new byte[IPacketCipher.KeySize], nonce = new byte[IPacketCipher.NonceSize], header = [1, 2, 3], body = [4, 5, 6, 7], opened = new byte[4];
+            byte[] key = new byte[IPacketCipher.KeySize], nonce = new byte[IPacketCipher.NonceSize],
+                header = [1, 2, 3], body = [4, 5, 6, 7], opened = new byte[4];
             var tag = new byte[IPacketCipher.TagSize];
             using var cipher = new OpenSslCipher(key);
             using var framework = new FrameworkCipher(key);
             cipher.Seal(nonce, header, body, tag);
-            return framework.TryOpen(nonce, header, body, tag, opened) && opened is [4, 5, 6, 7] && cipher.TryOpen(nonce, header, body, tag, opened);
+            return framework.TryOpen(nonce, header, body, tag, opened) && opened is [4, 5, 6, 7]
+                && cipher.TryOpen(nonce, header, body, tag, opened);
         }
         catch (CryptographicException)
         {

@@ -74,7 +74,8 @@ internal sealed class PeerRules(
         {
             return new(
                 SecureExchangeProblem.NoCertificate,
-                $"This node has no certificate, so it can't {(dialed is null ? "accept" : "connect to")} {peer}. Pass one to DotNettySslSetup here.",
+                $"This node has no certificate, so it can't {(dialed is null ? "accept" : "connect to")} {peer}. "
+                    + "Pass one to DotNettySslSetup here.",
                 "it has no certificate itself");
         }
         if (certificate is null || chain is null)
@@ -85,7 +86,9 @@ internal sealed class PeerRules(
                     SecureExchangeProblem.NoCertificate,
                     $"This node refuses {peer}: it has sent no certificate, but "
                         + $"{KeyOf(nameof(UdpSettings.TlsRequireMutualAuthentication))} = on here. "
-                        + (options.Shared is null ? $"Set {KeyOf(nameof(UdpSettings.TlsCertificatePath))} there." : "Turn it on there, too."),
+                        + (options.Shared is null
+                            ? $"Set {KeyOf(nameof(UdpSettings.TlsCertificatePath))} there."
+                            : "Turn it on there, too."),
                     "a certificate is required");
         }
         if (dialed is not null && AcceptsAnswers && options.Shared!.HasConnected(dialed, certificate.Thumbprint))
@@ -93,8 +96,11 @@ internal sealed class PeerRules(
         (SecureExchangeProblem Problem, string Rule, string ForPeer)? refusal =
             options.Validator is { } validator ? CheckInCode(validator, certificate, chain, peer, errors, "TlsOptions.Validator")
             : options.Shared is { Validator: { } akkas } shared
-                ? CheckInCode(akkas, certificate, chain, dialed is null ? peer : shared.NameOf(dialed), errors, "DotNettySslSetup.CustomValidator")
-            : (settings.TlsSuppressValidation ? null : CheckChain(chain)) ?? CheckNames(certificate, errors, dialed?.Host ?? peer);
+                ? CheckInCode(
+                    akkas, certificate, chain, dialed is null ? peer : shared.NameOf(dialed),
+                    errors, "DotNettySslSetup.CustomValidator")
+            : (settings.TlsSuppressValidation ? null : CheckChain(chain))
+                ?? CheckNames(certificate, errors, dialed?.Host ?? peer);
         return refusal is not { } found
             ? null
             : new(
@@ -188,7 +194,8 @@ internal sealed class PeerRules(
             + $"Add the certificate of its authority to {file} here.{advice}";
     }
 
-    private (SecureExchangeProblem, string, string)? CheckNames(X509Certificate2 certificate, SslPolicyErrors errors, string dialedHost)
+    private (SecureExchangeProblem, string, string)? CheckNames(
+        X509Certificate2 certificate, SslPolicyErrors errors, string dialedHost)
     {
         const string ForPeer = "the certificate has none of the required names";
         if (_names.Length > 0 && !_names.Any(name => HasName(certificate, name)))

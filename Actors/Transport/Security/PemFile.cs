@@ -9,7 +9,9 @@ namespace ActorUdp.Security;
 /// </summary>
 internal static class PemFile
 {
-    /// <summary>Reads a text file: UTF-8 unless its byte-order mark says otherwise. The result doesn't contain the mark.</summary>
+    /// <summary>
+    /// Reads a text file: UTF-8 unless its byte-order mark says otherwise. The result doesn't contain the mark.
+    /// </summary>
     public static string Read(string path) => Decode(File.ReadAllBytes(path));
 
     /// <summary>Like <see cref="Read"/>, for the content of a file.</summary>

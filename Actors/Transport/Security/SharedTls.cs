@@ -13,8 +13,8 @@ internal sealed class SharedTls(Func<Loaded<NodeCertificate>> load, TlsValidator
     public TlsValidator? Validator => validator;
 
     /// <summary>
-    /// Whether the node has a certificate. Without one, nobody can connect to it, and it can dial only if it doesn't require mutual
-    /// authentication. <see cref="Load"/> then provides a temporary one, which is used only to get answers.
+    /// Whether the node has a certificate. Without one, nobody can connect to it, and it can dial only if it doesn't require
+    /// mutual authentication. <see cref="Load"/> then provides a temporary one, which is used only to get answers.
     /// </summary>
     public bool HasCertificate { get; init; } = true;
 
@@ -32,12 +32,14 @@ internal sealed class SharedTls(Func<Loaded<NodeCertificate>> load, TlsValidator
     public Func<PeerAddress, string?, bool> HasConnected { get; set; } = (_, _) => false;
 
     /// <summary>
-    /// Whether this node has a connection to a peer, and has accepted the certificate with this thumbprint from it; null: from any
-    /// peer. Akka gets the answers over the same TCP connection and doesn't check the peer again, so its dial must succeed. Set
-    /// before the first handshake.
+    /// Whether this node has a connection to a peer, and has accepted the certificate with this thumbprint from it; null: from
+    /// any peer. Akka gets the answers over the same TCP connection and doesn't check the peer again, so its dial must succeed.
+    /// Set before the first handshake.
     /// </summary>
     public Func<PeerAddress?, string, bool> HasAccepted { get; set; } = (_, _) => false;
 
-    /// <summary>This node has accepted the certificate with this thumbprint from a peer that it dials. Set like the others.</summary>
+    /// <summary>
+    /// This node has accepted the certificate with this thumbprint from a peer that it dials. Set like the others.
+    /// </summary>
     public Action<PeerAddress, string> OnAccepted { get; set; } = (_, _) => { };
 }

@@ -32,7 +32,10 @@ internal sealed class TlsExchange : ISecureExchange
 
     // Null as soon as the other end's certificate is accepted.
     private SecureExchangeFailure? _refusal =
-        new(SecureExchangeProblem.NoCertificate, "The operating system hasn't checked the other end.", "a certificate is required");
+        new(
+            SecureExchangeProblem.NoCertificate,
+            "The operating system hasn't checked the other end.",
+            "a certificate is required");
 
     private volatile byte[]? _message;
     private SecureExchangeFailure? _failure;

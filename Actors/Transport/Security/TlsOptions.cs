@@ -73,7 +73,10 @@ public sealed record TlsOptions
         ArgumentException.ThrowIfNullOrEmpty(path);
         return File.Exists(Path.Combine(path, CertificateFile))
             ? new() { Folder = path }
-            : throw new ArgumentException($"{path} contains no {CertificateFile}. Use the folder of one node, with {CertificateFile}, {KeyFile} and {AuthoritiesFile}.", nameof(path));
+            : throw new ArgumentException(
+                $"{path} contains no {CertificateFile}. Use the folder of one node, with {CertificateFile}, "
+                    + $"{KeyFile} and {AuthoritiesFile}.",
+                nameof(path));
     }
 
     /// <summary>

@@ -213,7 +213,8 @@ internal sealed class TransportTls : IDisposable
     internal SslClientAuthenticationOptions ClientOptions(PeerAddress peer, RemoteCertificateValidationCallback accepts) => new()
     {
         TargetHost = peer.UnixPath is null ? peer.Host : "localhost",
-        ClientCertificateContext = Shared is null || (Shared.HasCertificate && (_settings.TlsRequireMutualAuthentication || Shared.HasConnected(peer, null)))
+        ClientCertificateContext = Shared is null
+            || (Shared.HasCertificate && (_settings.TlsRequireMutualAuthentication || Shared.HasConnected(peer, null)))
             ? Current.Context
             : null,
         RemoteCertificateValidationCallback = accepts,

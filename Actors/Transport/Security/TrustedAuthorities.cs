@@ -47,7 +47,8 @@ internal sealed class TrustedAuthorities : IEquatable<TrustedAuthorities>
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
             {
-                throw new ConfigurationException($"{SettingKeys.Of(nameof(UdpSettings.TlsTrustedCa)).LineIn(settings)}: {e.Message}", e);
+                throw new ConfigurationException(
+                    $"{SettingKeys.Of(nameof(UdpSettings.TlsTrustedCa)).LineIn(settings)}: {e.Message}", e);
             }
         }
         return new TrustedAuthorities(certificates);

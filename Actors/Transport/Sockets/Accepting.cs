@@ -4,12 +4,14 @@ namespace ActorUdp.Sockets;
 
 /// <summary>
 /// Accepts TCP connections. If the system returns a connection without its address, as macOS and Wine can, .NET's
-/// <c>AcceptAsync</c> throws on the thread pool and ends the process (dotnet/runtime #121848). <c>Accept</c> throws to its caller.
+/// <c>AcceptAsync</c> throws on the thread pool and ends the process (dotnet/runtime #121848).
+/// <c>Accept</c> throws to its caller.
 /// </summary>
 internal static class Accepting
 {
     /// <summary>Waits for a connection, until the listener is disposed.</summary>
-    public static Task<Socket> NextAsync(Socket listener) => OperatingSystem.IsLinux() ? listener.AcceptAsync() : OnThreadAsync(listener.Accept);
+    public static Task<Socket> NextAsync(Socket listener) =>
+        OperatingSystem.IsLinux() ? listener.AcceptAsync() : OnThreadAsync(listener.Accept);
 
     /// <summary>Calls <paramref name="accept"/> on a thread of its own, until it returns a connection with an address.</summary>
     public static Task<Socket> OnThreadAsync(Func<Socket> accept) => Task.Factory.StartNew(

@@ -13,13 +13,17 @@ internal sealed class ArrivalPath(IDatagramSocket socket, SocketAddress source) 
 
     public SocketAddress Source { get; } = source;
 
-    /// <summary>Whether the datagrams travel over TCP, in a connection of the transport, a WebSocket, or a connection of Akka's remoting.</summary>
+    /// <summary>
+    /// Whether the datagrams travel over TCP, in a connection of the transport, a WebSocket, or a connection of Akka's remoting.
+    /// </summary>
     public bool IsTcp => Socket is TcpDatagramSocket || Source is ActorAddress;
 
     /// <summary>The IP address of the source. Null if the path has none that was validated.</summary>
     public IPAddress? Host => Source is NamedAddress || Source.Family == AddressFamily.Unix ? null : EndPointOf(Source).Address;
 
-    /// <summary>The gateway if this node has opened a WebSocket to one, and the datagrams come from there. Otherwise null.</summary>
+    /// <summary>
+    /// The gateway if this node has opened a WebSocket to one, and the datagrams come from there. Otherwise null.
+    /// </summary>
     public PeerAddress? Gateway => (Source as GatewayAddress)?.Gateway;
 
     /// <summary>Whether the socket, the source address and the local address are the same.</summary>
@@ -37,7 +41,9 @@ internal sealed class ArrivalPath(IDatagramSocket socket, SocketAddress source) 
 
     /// <summary>The address of a socket of this machine or another one.</summary>
     public static IPEndPoint EndPointOf(SocketAddress source) =>
-        source.Family == AddressFamily.Unix ? UnixEndPoint.Of(source) : (IPEndPoint)new IPEndPoint(IPAddress.Any, 0).Create(source);
+        source.Family == AddressFamily.Unix
+            ? UnixEndPoint.Of(source)
+            : (IPEndPoint)new IPEndPoint(IPAddress.Any, 0).Create(source);
 
     /// <summary>
     /// Whether two addresses are the same. <see cref="SocketAddress.Equals(object?)"/> also compares unused memory.

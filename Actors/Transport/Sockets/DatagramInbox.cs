@@ -33,7 +33,8 @@ internal sealed class DatagramInbox(int bound)
         lock (_lock)
         {
             // A closed queue ignores datagrams without reporting an overflow.
-            return _closed || _filling.TryHold(datagram, memory, bound, socket, source) || _filling.TryCopy(datagram, bound, socket, source);
+            return _closed || _filling.TryHold(datagram, memory, bound, socket, source)
+                || _filling.TryCopy(datagram, bound, socket, source);
         }
     }
 
@@ -93,7 +94,8 @@ internal sealed class InboxHalf
 
     private int Size => _heldBytes + _copied + (_entries.Count * EntrySize);
 
-    public bool TryHold(ReadOnlySpan<byte> datagram, ReceiveBuffer? memory, int maximum, IDatagramSocket socket, SocketAddress source)
+    public bool TryHold(
+        ReadOnlySpan<byte> datagram, ReceiveBuffer? memory, int maximum, IDatagramSocket socket, SocketAddress source)
     {
         if (memory is null)
             return false;
@@ -117,7 +119,8 @@ internal sealed class InboxHalf
         var needed = _copied + datagram.Length;
         if (needed > _copies.Length)
         {
-            var larger = ArrayPool<byte>.Shared.Rent(Math.Min(Math.Max(needed, Math.Max(MinimumSize, _copies.Length * 2)), Math.Max(maximum, needed)));
+            var larger = ArrayPool<byte>.Shared.Rent(
+                Math.Min(Math.Max(needed, Math.Max(MinimumSize, _copies.Length * 2)), Math.Max(maximum, needed)));
             _copies.AsSpan(0, _copied).CopyTo(larger);
             ReturnCopies();
             _copies = larger;
@@ -175,7 +178,10 @@ internal sealed class InboxHalf
         if (_paths.Count == 0 || !_paths[^1].Matches(socket, source))
         {
             // The path rarely changes between batches, so reuse the object.
-            _paths.Add(_lastPath = _lastPath is not null && _lastPath.Matches(socket, source) ? _lastPath : ArrivalPath.Copy(socket, source));
+            _paths.Add(
+                _lastPath = _lastPath is not null && _lastPath.Matches(socket, source)
+                    ? _lastPath
+                    : ArrivalPath.Copy(socket, source));
         }
         return _paths.Count - 1;
     }

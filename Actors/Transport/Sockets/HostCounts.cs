@@ -22,7 +22,9 @@ internal sealed class HostCounts
     {
         var address = ArrivalPath.EndPointOf(source).Address;
         var bytes = (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).GetAddressBytes();
-        return bytes.Length == 4 ? IPv4 | BinaryPrimitives.ReadUInt32BigEndian(bytes) : BinaryPrimitives.ReadUInt64BigEndian(bytes);
+        return bytes.Length == 4
+            ? IPv4 | BinaryPrimitives.ReadUInt32BigEndian(bytes)
+            : BinaryPrimitives.ReadUInt64BigEndian(bytes);
     }
 
     /// <summary>The number of a host in names of files, which must stay the same in all releases.</summary>

@@ -23,7 +23,8 @@ internal static class HostNames
     /// <param name="hint">It is tried first, because name servers return old addresses for a while. May be null.</param>
     /// <exception cref="SocketException">The name does not resolve.</exception>
     public static async Task<Resolved> Resolve(
-        IDatagramNetwork network, AddressFamily family, PeerAddress peer, IPAddress? current, bool avoidsCurrent, AddressHint? hint = null)
+        IDatagramNetwork network, AddressFamily family, PeerAddress peer,
+        IPAddress? current, bool avoidsCurrent, AddressHint? hint = null)
     {
         if (IPAddress.TryParse(peer.Host, out var literal))
             return new(new(literal, peer.Port));
@@ -58,7 +59,8 @@ internal static class HostNames
             ?? throw new SocketException((int)SocketError.HostNotFound);
     }
 
-    // A network adapter without a DHCP server has a link-local address. Other hosts can't reach it, although their name servers may know it.
+    // A network adapter without a DHCP server has a link-local address. Other hosts can't reach it, although their name servers
+    // may know it.
     private static IPAddress[] WithoutLinkLocal(IPAddress[] addresses)
     {
         IPAddress[] others = [.. addresses.Where(a => !a.IsIPv6LinkLocal && a.GetAddressBytes() is not [169, 254, _, _])];

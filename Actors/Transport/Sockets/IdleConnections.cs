@@ -215,7 +215,8 @@ internal sealed class IdleConnections(SocketOptions options) : IIdleConnections
                     uid.Write(answer);
 
                     // A proxy connects from a port of its own.
-                    answer[^1] = Convert.ToByte(BinaryPrimitives.ReadUInt16LittleEndian(greeting.AsSpan(TicketSize)) == source.Port);
+                    answer[^1] = Convert.ToByte(
+                        BinaryPrimitives.ReadUInt16LittleEndian(greeting.AsSpan(TicketSize)) == source.Port);
                     await socket.SendAsync(answer, ended).ConfigureAwait(false);
 
                     // On the thread that cancels, so that it is sent before the process can end.

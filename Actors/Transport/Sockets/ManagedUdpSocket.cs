@@ -219,7 +219,10 @@ internal class ManagedUdpSocket : UdpSocket
         handler.OnBatchEnd();
     }
 
-    /// <summary>Waits for a datagram. Only peeks, so that a waiting socket needs no receive buffer. Returns errors, because exceptions are slow.</summary>
+    /// <summary>
+    /// Waits for a datagram. Only peeks, so that a waiting socket needs no receive buffer.
+    /// Returns errors, because exceptions are slow.
+    /// </summary>
     protected sealed class Arrival : SocketAsyncEventArgs, IValueTaskSource<SocketError>
     {
         private ManualResetValueTaskSourceCore<SocketError> _source;
@@ -239,7 +242,8 @@ internal class ManagedUdpSocket : UdpSocket
 
         ValueTaskSourceStatus IValueTaskSource<SocketError>.GetStatus(short token) => _source.GetStatus(token);
 
-        void IValueTaskSource<SocketError>.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
+        void IValueTaskSource<SocketError>.OnCompleted(
+            Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
             _source.OnCompleted(continuation, state, token, flags);
 
         protected override void OnCompleted(SocketAsyncEventArgs e) => _source.SetResult(SocketError);

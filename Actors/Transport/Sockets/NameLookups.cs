@@ -30,7 +30,9 @@ internal sealed class NameLookups(Action<string, LookupResult> begin, TimeProvid
         lock (_open)
         {
             var lookup = _open.GetValueOrDefault(host) ?? Begin(host);
-            return _slowResults.TryGetValue(host, out var last) && Now < last.Until ? Task.FromResult(last.Addresses) : lookup.Task;
+            return _slowResults.TryGetValue(host, out var last) && Now < last.Until
+                ? Task.FromResult(last.Addresses)
+                : lookup.Task;
         }
     }
 

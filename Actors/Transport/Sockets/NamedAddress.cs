@@ -6,8 +6,8 @@ using System.Text;
 namespace ActorUdp.Sockets;
 
 /// <summary>
-/// The address of a peer whose IP address isn't known, because something else carries its datagrams. It looks like an IPv6 address of the range fd00::/8,
-/// so that cookies and limits per host work as for other addresses. Immutable.
+/// The address of a peer whose IP address isn't known, because something else carries its datagrams. It looks like an IPv6
+/// address of the range fd00::/8, so that cookies and limits per host work as for other addresses. Immutable.
 /// </summary>
 internal class NamedAddress : SocketAddress
 {

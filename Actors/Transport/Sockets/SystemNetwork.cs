@@ -9,7 +9,8 @@ internal sealed class SystemNetwork : IDatagramNetwork
     private const int DiscardPort = 9;
 
     // With a method group, nodes that use no names would load the resolver, too.
-    private readonly NameLookups _lookups = new(new ResolverThreads(host => Dns.GetHostAddresses(host)).Begin, TimeProvider.System);
+    private readonly NameLookups _lookups =
+        new(new ResolverThreads(host => Dns.GetHostAddresses(host)).Begin, TimeProvider.System);
 
     public static SystemNetwork Instance { get; } = new();
 

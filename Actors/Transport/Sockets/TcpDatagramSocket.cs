@@ -62,7 +62,8 @@ internal sealed class TcpDatagramSocket : IDatagramSocket
     /// <param name="time">Measures the timeouts.</param>
     /// <param name="firstTimeout">The first timeout.</param>
     /// <param name="idleTimeout">Later ones.</param>
-    public TcpDatagramSocket(Stream stream, SocketAddress remote, ReceivePool pool, TimeProvider time, TimeSpan firstTimeout, TimeSpan idleTimeout)
+    public TcpDatagramSocket(
+        Stream stream, SocketAddress remote, ReceivePool pool, TimeProvider time, TimeSpan firstTimeout, TimeSpan idleTimeout)
     {
         _stream = stream;
         _pool = pool;

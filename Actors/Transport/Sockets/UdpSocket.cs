@@ -103,7 +103,9 @@ internal abstract class UdpSocket : IDatagramSocket
             UnixSocketFile.Remove(unix);
     }
 
-    /// <summary>Creates the source address of received datagrams. The system only fills it in if the socket isn't connected.</summary>
+    /// <summary>
+    /// Creates the source address of received datagrams. The system only fills it in if the socket isn't connected.
+    /// </summary>
     protected SocketAddress NewSource() => IsConnected ? Socket.RemoteEndPoint!.Serialize() : new(Socket.AddressFamily);
 
     /// <summary>

@@ -75,5 +75,6 @@ internal sealed class UnixEndPoint(string path) : IPEndPoint(IPAddress.Loopback,
 
     public override string ToString() => Prefix + Path;
 
-    private static ReadOnlySpan<byte> PathOf(SocketAddress address) => address.Buffer.Span[PathOffset..address.Size].TrimEnd((byte)0);
+    private static ReadOnlySpan<byte> PathOf(SocketAddress address) =>
+        address.Buffer.Span[PathOffset..address.Size].TrimEnd((byte)0);
 }

@@ -23,7 +23,8 @@ internal static class UnixSocketFile
     private const int MaximumListenerPath = UnixEndPoint.MaximumPath - RandomDigits - 1;
 
     // The umask of the process can remove the rights of the group, but others never get any.
-    private const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
+    private const UnixFileMode Mode =
+        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
 
     // A file exists for a moment before its socket can be reached.
     private static readonly TimeSpan _youngest = TimeSpan.FromSeconds(10);
@@ -35,7 +36,10 @@ internal static class UnixSocketFile
     /// <summary>Creates a socket that sends to a peer.</summary>
     /// <exception cref="SocketException">The file can't be created.</exception>
     public static Socket Connect(UnixEndPoint remote, SocketBuffers buffers) =>
-        Bind(new UnixEndPoint($"{WithoutDigits(remote.Path)}-{RandomNumberGenerator.GetHexString(RandomDigits, lowercase: true)}"), buffers, replaces: false);
+        Bind(
+            new UnixEndPoint($"{WithoutDigits(remote.Path)}-{RandomNumberGenerator.GetHexString(RandomDigits, lowercase: true)}"),
+            buffers,
+            replaces: false);
 
     /// <summary>Removes the file of a closed socket, unless another process has replaced it.</summary>
     public static void Remove(UnixEndPoint closed)
@@ -55,7 +59,9 @@ internal static class UnixSocketFile
         {
             Span<uint> memory = stackalloc uint[MemoryNumbers];
             listening.GetRawSocketOption(LibC.SolSocket, LibC.MemoryInformation, MemoryMarshal.AsBytes(memory));
-            return memory[SendMemory] >= memory[SendMemory + 1] ? "its send buffer is full of datagrams that peers don't read" : null;
+            return memory[SendMemory] >= memory[SendMemory + 1]
+                ? "its send buffer is full of datagrams that peers don't read"
+                : null;
         }
         catch (SocketException e)
         {
@@ -120,13 +126,21 @@ internal static class UnixSocketFile
     {
         var isSocket = FileCalls.IsSocket(file.Path);
         if (isSocket != true)
-            return isSocket is null ? null : new((int)SocketError.AddressAlreadyInUse, "there is a file of that name that isn't a socket, or that this process can't read");
+        {
+            return isSocket is null
+                ? null
+                : new(
+                    (int)SocketError.AddressAlreadyInUse,
+                    "there is a file of that name that isn't a socket, or that this process can't read");
+        }
         var error = Probe(file);
         if (error != SocketError.ConnectionRefused)
         {
             return new(
                 (int)SocketError.AddressAlreadyInUse,
-                error == SocketError.AccessDenied ? "there is a socket that this process may not write to" : "another process listens there");
+                error == SocketError.AccessDenied
+                    ? "there is a socket that this process may not write to"
+                    : "another process listens there");
         }
         try
         {
@@ -162,6 +176,8 @@ internal static class UnixSocketFile
     private static string WithoutDigits(string path)
     {
         var dash = path.Length - RandomDigits - 1;
-        return dash > 0 && path[dash] == '-' && path.AsSpan(dash + 1).IndexOfAnyExcept("0123456789abcdef") < 0 ? path[..dash] : path;
+        return dash > 0 && path[dash] == '-' && path.AsSpan(dash + 1).IndexOfAnyExcept("0123456789abcdef") < 0
+            ? path[..dash]
+            : path;
     }
 }

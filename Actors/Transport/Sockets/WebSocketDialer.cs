@@ -56,9 +56,10 @@ internal sealed partial class WebSocketDialer(
                 Forget(_cookies.GetCookies(gateway.WebSocketUri!));
 
             // .NET's message about a proxy contains the password for it, and ends with a quotation mark too many.
-            var problem = isRefused
-                ? ProblemOf(gateway, socket.HttpStatusCode)
-                : $"{gateway} can't be reached: {(timeout.IsCancellationRequested ? $"no answer within {_timeout.TotalSeconds} s" : Credentials().Replace(e.GetBaseException().Message, "").TrimEnd('.', '"'))}.";
+            var cause = timeout.IsCancellationRequested
+                ? $"no answer within {_timeout.TotalSeconds} s"
+                : Credentials().Replace(e.GetBaseException().Message, "").TrimEnd('.', '"');
+            var problem = isRefused ? ProblemOf(gateway, socket.HttpStatusCode) : $"{gateway} can't be reached: {cause}.";
             socket.Dispose();
             return (null, problem);
         }
@@ -95,10 +96,13 @@ internal sealed partial class WebSocketDialer(
             < HttpStatusCode.MultipleChoices => $"This is a web page and no gateway. If it is for logging in: {Login}",
             < HttpStatusCode.BadRequest => $"The server leads to another address. If that is for logging in: {Login}",
             HttpStatusCode.Unauthorized => $"A login is required. {Login}",
-            HttpStatusCode.Forbidden => "This client isn't allowed to connect. Check the rights of its login, or set one in UdpTransport.ConfigureWebSocket.",
+            HttpStatusCode.Forbidden =>
+                "This client isn't allowed to connect. Check the rights of its login, "
+                + "or set one in UdpTransport.ConfigureWebSocket.",
             HttpStatusCode.NotFound => "Check the path of the address, and that the server calls MapActorUdpGateway with it.",
             HttpStatusCode.UpgradeRequired => "A proxy in front of the server must forward the headers Upgrade and Connection.",
-            HttpStatusCode.TooManyRequests => "The server has reached its limit for connections, of this host or of all together.",
+            HttpStatusCode.TooManyRequests =>
+                "The server has reached its limit for connections, of this host or of all together.",
             >= HttpStatusCode.InternalServerError => "Check that the server behind this address is running.",
             _ => "A gateway would answer 101 (SwitchingProtocols).",
         };

@@ -17,5 +17,6 @@ internal sealed class TransportClock(TimeProvider provider)
     public MonotonicNanos Now => new(1_000_000_000 + (long)((provider.GetTimestamp() - _start) * _nanosPerTick));
 
     /// <summary>Cheaper than <see cref="Now"/>, but only exact to several milliseconds, and with another origin.</summary>
-    public long RoughMilliseconds => provider == TimeProvider.System ? Environment.TickCount64 : Now.Value / MonotonicNanos.PerMillisecond;
+    public long RoughMilliseconds =>
+        provider == TimeProvider.System ? Environment.TickCount64 : Now.Value / MonotonicNanos.PerMillisecond;
 }

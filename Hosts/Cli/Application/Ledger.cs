@@ -40,7 +40,8 @@ internal static class Ledger
         foreach (var note in noted.Where(entry => entry.Sequence > 0))
             answeredAt[(note.Actor, note.Sequence)] = note.At;
         return noted.Where(entry => entry.Sequence == 0)
-            .Concat(stored.Select(entry => entry with { At = answeredAt.GetValueOrDefault((entry.Actor, entry.Sequence), entry.At) }));
+            .Concat(stored.Select(
+                entry => entry with { At = answeredAt.GetValueOrDefault((entry.Actor, entry.Sequence), entry.At) }));
     }
 
     private static TrafficVerdict JudgeRequests(ILookup<Step, Entry> steps, ILookup<string, long> ends)

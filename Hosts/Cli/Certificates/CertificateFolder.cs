@@ -15,7 +15,8 @@ internal sealed class CertificateFolder(string path)
 
     /// <summary>The nodes that have a certificate.</summary>
     public NodeFolder[] Nodes => Directory.Exists(path)
-        ? [.. Directory.EnumerateDirectories(path).Where(NodeFolder.Exists).Order(StringComparer.Ordinal).Select(folder => new NodeFolder(folder))]
+        ? [.. Directory.EnumerateDirectories(path).Where(NodeFolder.Exists).Order(StringComparer.Ordinal).Select(folder =>
+            new NodeFolder(folder))]
         : [];
 
     /// <summary>Issues new certificates, and updates the trusted authorities of all nodes.</summary>
@@ -43,7 +44,8 @@ internal sealed class CertificateFolder(string path)
         X509Certificate2[] trusted =
         [
             (created ?? issuer).Certificate,
-            .. known.Where(authority => authority.Equals(issuer.Certificate) ? created is not null : inUse.Any(node => IsIssuedBy(node, authority))),
+            .. known.Where(authority =>
+                authority.Equals(issuer.Certificate) ? created is not null : inUse.Any(node => IsIssuedBy(node, authority))),
         ];
         var pem = LocalAuthority.ExportPem(trusted);
         SecretFile.Write(_authorities, pem);
@@ -64,7 +66,9 @@ internal sealed class CertificateFolder(string path)
     private static IssuedCertificate Issue(LocalAuthority issuer, NodeFolder node, IReadOnlyList<string> hosts)
     {
         using var previous = node.Read();
-        var names = hosts.Count > 0 ? [.. hosts] : previous is not null ? NodeFolder.HostsOf(previous) : ["localhost", Environment.MachineName, "127.0.0.1", "::1"];
+        var names = hosts.Count > 0 ? [.. hosts]
+            : previous is not null ? NodeFolder.HostsOf(previous)
+            : ["localhost", Environment.MachineName, "127.0.0.1", "::1"];
         using var certificate = issuer.Issue(node.Name, names);
         node.Write(certificate);
         return new IssuedCertificate(node, NodeFolder.HostsOf(certificate), certificate.NotAfter.ToUniversalTime());
@@ -77,7 +81,8 @@ internal sealed class CertificateFolder(string path)
         return issuer is { } wanted && key is { } own && wanted.Span.SequenceEqual(own.Span);
     }
 
-    private X509Certificate2Collection ReadAuthorities() => File.Exists(_authorities) ? PemFile.ReadCertificates(_authorities) : [];
+    private X509Certificate2Collection ReadAuthorities() =>
+        File.Exists(_authorities) ? PemFile.ReadCertificates(_authorities) : [];
 
     private X509Certificate2 WithKey(X509Certificate2Collection authorities)
     {

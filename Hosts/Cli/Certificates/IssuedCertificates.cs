@@ -5,7 +5,8 @@ namespace ActorUdp.Cli.Certificates;
 /// <param name="Issuer">The authority that has issued the certificates.</param>
 /// <param name="IsNewAuthority">Whether the newest authority was created.</param>
 /// <param name="Nodes">The new certificates.</param>
-internal sealed record IssuedCertificates(IReadOnlyList<string> Trusted, string Issuer, bool IsNewAuthority, IReadOnlyList<IssuedCertificate> Nodes);
+internal sealed record IssuedCertificates(
+    IReadOnlyList<string> Trusted, string Issuer, bool IsNewAuthority, IReadOnlyList<IssuedCertificate> Nodes);
 
 /// <summary>A new certificate.</summary>
 /// <param name="Node">Its node.</param>

@@ -35,7 +35,8 @@ internal sealed class NodeFolder(string path)
     /// <exception cref="CommandException">A file is missing. The message says what to do.</exception>
     public static NodeFolder Open(string path)
     {
-        string[] missing = [.. new[] { CertificateFile, KeyFile, AuthoritiesFile }.Where(name => !File.Exists(System.IO.Path.Combine(path, name)))];
+        string[] missing = [.. new[] { CertificateFile, KeyFile, AuthoritiesFile }.Where(
+            name => !File.Exists(System.IO.Path.Combine(path, name)))];
         if (missing.Length == 0)
             return new NodeFolder(path);
         var hint = new CertificateFolder(path).Nodes is [var first, ..]
@@ -45,7 +46,8 @@ internal sealed class NodeFolder(string path)
     }
 
     /// <summary>Reads the certificate without its key. Null if there is none.</summary>
-    public X509Certificate2? Read() => Exists(path) ? X509Certificate2.CreateFromPem(PemFile.Read(System.IO.Path.Combine(path, CertificateFile))) : null;
+    public X509Certificate2? Read() =>
+        Exists(path) ? X509Certificate2.CreateFromPem(PemFile.Read(System.IO.Path.Combine(path, CertificateFile))) : null;
 
     /// <summary>
     /// Reads the certificate in a folder with its private key, in the form that <c>SslStream</c> needs. Null without a folder.
@@ -62,7 +64,9 @@ internal sealed class NodeFolder(string path)
     public static string[] HostsOf(X509Certificate2 certificate)
     {
         var names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault();
-        return names is null ? [] : [.. names.EnumerateDnsNames(), .. names.EnumerateIPAddresses().Select((IPAddress address) => address.ToString())];
+        return names is null
+            ? []
+            : [.. names.EnumerateDnsNames(), .. names.EnumerateIPAddresses().Select((IPAddress address) => address.ToString())];
     }
 
     /// <summary>Replaces the authorities that the node trusts.</summary>

@@ -29,10 +29,17 @@ internal static class AppConfig
         var root = document.Root!;
         var names = root.Name.Namespace;
         if (root.Element(names + "akka")?.Element(names + "hocon") is not { } hocon)
-            return [new(ProblemSeverity.Warning, path, null, "this is XML without a section <akka><hocon>, so nothing was checked", ProblemKind.UnknownKey)];
+        {
+            return [new(
+                ProblemSeverity.Warning, path, null,
+                "this is XML without a section <akka><hocon>, so nothing was checked", ProblemKind.UnknownKey)];
+        }
         var sections = root.Descendants(names + "section");
         if (sections.FirstOrDefault(section => (string?)section.Attribute("name") == "akka") is not { } declaration)
-            return [FileCheck.Refuse(path, $".NET refuses the section <akka>, because it isn't declared. Add to <configSections>: {Section}")];
+        {
+            return [FileCheck.Refuse(
+                path, $".NET refuses the section <akka>, because it isn't declared. Add to <configSections>: {Section}")];
+        }
         if (((string?)declaration.Attribute("type"))?.Split(',', StringSplitOptions.TrimEntries) is not [SectionType, "Akka", ..])
             return [FileCheck.Refuse(path, $"the section <akka> is declared with another type than Akka's. Write {Section}")];
         if (root.Elements().First().Name != names + "configSections")

@@ -57,7 +57,10 @@ internal static partial class AppSettings
             problems.AddRange(CheckAkka(path, akka));
         var texts = sections.Where(section => section.Value is { } value && TextPattern().IsMatch(value)).ToList();
         foreach (var section in texts)
-            problems.AddRange(FileCheck.CheckHocon(path, section.Value!).Select(problem => problem.Key == path ? problem with { Key = section.Path } : problem));
+        {
+            problems.AddRange(FileCheck.CheckHocon(path, section.Value!).Select(
+                problem => problem.Key == path ? problem with { Key = section.Path } : problem));
+        }
         if (own.Count > 0)
             return problems;
         var similar = configuration.GetChildren()
@@ -91,7 +94,8 @@ internal static partial class AppSettings
         if (settings.Problems.Count > 0)
             return [.. settings.Problems, .. settings.Warnings];
         var misread = Sections(section).Where(item => item.Value is { } text && Typography.FindAround(text) is not null)
-            .Select(item => new ConfigurationProblem(ProblemSeverity.Error, item.Path, null, Typography.FindAround(item.Value!)!, ProblemKind.WrongValue));
+            .Select(item => new ConfigurationProblem(
+                ProblemSeverity.Error, item.Path, null, Typography.FindAround(item.Value!)!, ProblemKind.WrongValue));
         try
         {
             var tls = (settings.CreateTls() ?? new()) with { Secret = settings.Secret };
@@ -104,7 +108,8 @@ internal static partial class AppSettings
             var types = ProgramFolder.CheckFastMessages(path, hocon)
                 .Select(problem => problem with { Key = $"{section.Path}:{nameof(UdpSettings.FastMessages)}" });
             IConfigurationSection? ItemOf(string key) => Sections(section).FirstOrDefault(
-                item => Simplify(item.Path[section.Path.Length..].Replace(':', '.')) == Simplify(key[SettingKeys.Section.Length..]));
+                item =>
+                    Simplify(item.Path[section.Path.Length..].Replace(':', '.')) == Simplify(key[SettingKeys.Section.Length..]));
             var units = SettingKeys.All
                 .Select(key => ItemOf(key.FullName) is { } item ? MissingUnits.Check(key, item.Path, item.Value) : null)
                 .OfType<ConfigurationProblem>();
@@ -144,7 +149,8 @@ internal static partial class AppSettings
 
     private static bool IsOwn(string name) => Simplify(name) == Simplify(Section);
 
-    private static string Simplify(string name) => name.Replace("-", "", StringComparison.Ordinal).Replace("_", "", StringComparison.Ordinal).ToLowerInvariant();
+    private static string Simplify(string name) =>
+        name.Replace("-", "", StringComparison.Ordinal).Replace("_", "", StringComparison.Ordinal).ToLowerInvariant();
 
     /// <summary>JSON that Akka reads as HOCON.</summary>
     [GeneratedRegex("""^\s*\{?\s*"?(akka|actor-udp)\b""")]

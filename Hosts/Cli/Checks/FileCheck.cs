@@ -25,7 +25,11 @@ internal static class FileCheck
     {
         try
         {
-            return Check(path, path == StandardInput ? ConfigurationFile.ReadText(System.Console.OpenStandardInput()) : ConfigurationFile.ReadText(path));
+            return Check(
+                path,
+                path == StandardInput
+                    ? ConfigurationFile.ReadText(System.Console.OpenStandardInput())
+                    : ConfigurationFile.ReadText(path));
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -58,7 +62,8 @@ internal static class FileCheck
     }
 
     /// <summary>The file can't be read, or isn't what the command checks.</summary>
-    public static ConfigurationProblem Refuse(string path, string message) => new(ProblemSeverity.Error, path, null, message, ProblemKind.Syntax);
+    public static ConfigurationProblem Refuse(string path, string message) =>
+        new(ProblemSeverity.Error, path, null, message, ProblemKind.Syntax);
 
     private static IReadOnlyList<ConfigurationProblem> Check(string path, string text)
     {
@@ -67,7 +72,11 @@ internal static class FileCheck
         if (AppSettings.Recognizes(path, text))
             return AppSettings.Check(path, text);
         if (string.IsNullOrWhiteSpace(text))
-            return [new(ProblemSeverity.Warning, path, null, "the file is empty, so all settings have their defaults", ProblemKind.UnknownKey)];
+        {
+            return [new(
+                ProblemSeverity.Warning, path, null,
+                "the file is empty, so all settings have their defaults", ProblemKind.UnknownKey)];
+        }
         return _otherFormats.TryGetValue(Path.GetExtension(path), out var format)
             ? [Refuse(path, $"this is {format}. The command checks HOCON, appsettings.json and App.config")]
             : CheckHocon(path, text);

@@ -6,7 +6,9 @@ using Akka.Configuration.Hocon;
 
 namespace ActorUdp.Cli.Checks;
 
-/// <summary>Finds settings with types that don't exist, or that this command doesn't have, such as those of the application.</summary>
+/// <summary>
+/// Finds settings with types that don't exist, or that this command doesn't have, such as those of the application.
+/// </summary>
 internal static partial class ForeignTypes
 {
     /// <summary>Checks all types, and removes the settings with types of other assemblies.</summary>
@@ -38,20 +40,28 @@ internal static partial class ForeignTypes
                 hasRemoved |= Remove(value, $"{path}{key}.", file, problems, seen);
                 continue;
             }
-            foreach (var text in value.IsString() ? [value.GetString()] : value.GetArray().Where(item => item.IsString()).Select(item => item.GetString()))
+            foreach (var text in value.IsString()
+                ? [value.GetString()]
+                : value.GetArray().Where(item => item.IsString()).Select(item => item.GetString()))
             {
                 if (text is null || TypePattern().Match(text) is not { Success: true } match || Type.GetType(text) is not null)
                     continue;
                 var assembly = match.Groups["assembly"].Value;
                 if (Exists(assembly))
                 {
-                    problems.Add(new(ProblemSeverity.Error, path + key, text, $"the assembly {assembly} has no such type", ProblemKind.WrongValue));
+                    problems.Add(new(
+                        ProblemSeverity.Error, path + key, text,
+                        $"the assembly {assembly} has no such type", ProblemKind.WrongValue));
                     continue;
                 }
                 hasRemoved = true;
                 items.Remove(key);
                 if (!IsBeside(file, assembly))
-                    problems.Add(new(ProblemSeverity.Warning, path + key, text, $"the program needs the assembly {assembly}, which isn't here", ProblemKind.Unverified));
+                {
+                    problems.Add(new(
+                        ProblemSeverity.Warning, path + key, text,
+                        $"the program needs the assembly {assembly}, which isn't here", ProblemKind.Unverified));
+                }
             }
         }
         return hasRemoved;
@@ -72,7 +82,8 @@ internal static partial class ForeignTypes
     private static bool IsBeside(string file, string assembly)
     {
         var options = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 4, IgnoreInaccessible = true };
-        return file != FileCheck.StandardInput && Directory.EnumerateFiles(Path.GetDirectoryName(Path.GetFullPath(file))!, $"{assembly}.dll", options).Any();
+        return file != FileCheck.StandardInput
+            && Directory.EnumerateFiles(Path.GetDirectoryName(Path.GetFullPath(file))!, $"{assembly}.dll", options).Any();
     }
 
     [GeneratedRegex(@"^\s*[\w`+]+(\.[\w`+]+)+\s*,\s*(?<assembly>\w[\w.-]*)\s*(,.*)?$")]

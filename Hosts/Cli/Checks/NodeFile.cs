@@ -15,7 +15,8 @@ internal static class NodeFile
     private const string Provider = "akka.actor.provider";
 
     private static readonly Lazy<Config> _akka =
-        new(() => ConfigurationFactory.FromResource("Akka.Remote.Configuration.Remote.conf", typeof(Akka.Remote.RemoteSettings).Assembly));
+        new(() => ConfigurationFactory.FromResource(
+            "Akka.Remote.Configuration.Remote.conf", typeof(Akka.Remote.RemoteSettings).Assembly));
 
     /// <summary>
     /// Like <see cref="SettingsValidator.CheckFile(string)"/>. If messages of Akka use ActorUdp, also checks the settings of Akka
@@ -23,7 +24,8 @@ internal static class NodeFile
     /// </summary>
     /// <param name="path">The path of the file.</param>
     /// <returns>All problems. Empty if there are none.</returns>
-    public static IReadOnlyList<ConfigurationProblem> CheckFile(string path) => SettingsValidator.CheckFile(path, file => CheckContent(file, path));
+    public static IReadOnlyList<ConfigurationProblem> CheckFile(string path) =>
+        SettingsValidator.CheckFile(path, file => CheckContent(file, path));
 
     /// <summary>Like <see cref="CheckFile"/>, for text that is already read.</summary>
     /// <param name="file">The content of the file.</param>
@@ -40,12 +42,13 @@ internal static class NodeFile
     }
 
     /// <summary>
-    /// With Akka.Hosting, <c>WithActorUdp</c> replaces Akka's providers. A program that sets the address of ActorUdp uses channels beside
-    /// Akka.Remote.
+    /// With Akka.Hosting, <c>WithActorUdp</c> replaces Akka's providers. A program that sets the address of ActorUdp uses
+    /// channels beside Akka.Remote.
     /// </summary>
-    public static bool UsesActorUdp(Config file) => !file.IsEmpty && (file.GetString(Provider, "") is { Length: > 0 } provider && !IsOfAkka(provider)
-        ? provider.Contains("Udp", StringComparison.Ordinal)
-        : (file.HasPath(Provider) || file.HasPath("akka.remote") || file.HasPath("akka.cluster")) && !HasOwnAddress(file));
+    public static bool UsesActorUdp(Config file) =>
+        !file.IsEmpty && (file.GetString(Provider, "") is { Length: > 0 } provider && !IsOfAkka(provider)
+            ? provider.Contains("Udp", StringComparison.Ordinal)
+            : (file.HasPath(Provider) || file.HasPath("akka.remote") || file.HasPath("akka.cluster")) && !HasOwnAddress(file));
 
     /// <summary>Without a provider in the file, Akka.Hosting sets one that has Akka.Cluster.</summary>
     public static bool HasCluster(Config file) =>
@@ -62,7 +65,8 @@ internal static class NodeFile
     private static bool HasOwnAddress(Config file) => OwnSection.ChosenAddressKeys(file).Length > 0;
 
     private static bool IsOfAkka(string provider) =>
-        provider is "cluster" or "remote" || provider.StartsWith("Akka.Cluster.", StringComparison.Ordinal) || provider.StartsWith("Akka.Remote.", StringComparison.Ordinal);
+        provider is "cluster" or "remote" || provider.StartsWith("Akka.Cluster.", StringComparison.Ordinal)
+        || provider.StartsWith("Akka.Remote.", StringComparison.Ordinal);
 
     private static IReadOnlyList<ConfigurationProblem> CheckNode(Config file, string path)
     {
@@ -139,11 +143,16 @@ internal static class NodeFile
             yield break;
         }
         var (cluster, remote) = (NameOf(typeof(UdpClusterActorRefProvider)), NameOf(typeof(UdpRemoteActorRefProvider)));
-        if (provider.Contains("Udp", StringComparison.Ordinal) || !(IsOfAkka(provider) || provider.Contains(',', StringComparison.Ordinal)))
+        if (provider.Contains("Udp", StringComparison.Ordinal)
+            || !(IsOfAkka(provider) || provider.Contains(',', StringComparison.Ordinal)))
         {
             // Akka looks for types without an assembly in its own one.
-            if (Type.GetType(provider, null, (assembly, name, _) => (assembly ?? typeof(ActorSystem).Assembly).GetType(name)) is null)
-                yield return Wrong(Provider, provider, $"there is no such type. Set {cluster}, or {remote} for a node without Akka.Cluster.");
+            if (Type.GetType(
+                provider, null, (assembly, name, _) => (assembly ?? typeof(ActorSystem).Assembly).GetType(name)) is null)
+            {
+                yield return Wrong(
+                    Provider, provider, $"there is no such type. Set {cluster}, or {remote} for a node without Akka.Cluster.");
+            }
             yield break;
         }
 
@@ -168,7 +177,8 @@ internal static class NodeFile
         {
             yield return ConfigurationProblem.Warning(Provider, provider, IsOfAkka(provider)
                 ? $"messages use Akka's own transport, unless the program calls WithActorUdp(). {remedy}"
-                : "with this provider, messages don't use ActorUdp. ActorUdp is a provider, too, and an actor system can only have one. "
+                : "with this provider, messages don't use ActorUdp. ActorUdp is a provider, too, "
+                    + "and an actor system can only have one. "
                     + remedy);
         }
     }
@@ -176,7 +186,8 @@ internal static class NodeFile
     /// <summary>A note, because code may set the store. At a node, <see cref="CoordinatorCheck"/> warns.</summary>
     private static IEnumerable<ConfigurationProblem> CheckCoordinator(Config file)
     {
-        const string Sharding = "akka.cluster.sharding", Mode = $"{Sharding}.state-store-mode", Memory = "akka.persistence.journal.inmem";
+        const string Sharding = "akka.cluster.sharding", Mode = $"{Sharding}.state-store-mode",
+            Memory = "akka.persistence.journal.inmem";
         string?[] journals =
             [file.GetString($"{Sharding}.journal-plugin-id", ""), file.GetString("akka.persistence.journal.plugin", ""), Memory];
         if (HasCluster(file) && file.HasPath(Sharding)
@@ -185,8 +196,8 @@ internal static class NodeFile
         {
             yield return ConfigurationProblem.Note(
                 Mode, "persistence",
-                "unless the program sets another store, the shard coordinator keeps its state in the in-memory journal, and entities "
-                    + "can run on two nodes at once. Set ddata, or use a shared journal "
+                "unless the program sets another store, the shard coordinator keeps its state in the in-memory journal, "
+                    + "and entities can run on two nodes at once. Set ddata, or use a shared journal "
                     + $"({Manual.At("docs/guide/deployments.md#prepare-sharding")})");
         }
     }
@@ -199,7 +210,8 @@ internal static class NodeFile
     {
         string[] hosts = [transport.GetString("public-hostname", ""), transport.GetString("hostname", ""), "localhost"];
         int[] ports = [transport.GetInt("public-port"), transport.GetInt("port"), 1];
-        return new Address("akka.tcp", "check", hosts.First(host => !string.IsNullOrWhiteSpace(host)), ports.First(port => port != 0));
+        return new Address(
+            "akka.tcp", "check", hosts.First(host => !string.IsNullOrWhiteSpace(host)), ports.First(port => port != 0));
     }
 
     private static IEnumerable<ConfigurationProblem> CheckCertificates(Config config, string transport)
@@ -222,6 +234,10 @@ internal static class NodeFile
         var section = problem?.StartsWith($"{transport}.ssl", StringComparison.Ordinal) == true
             ? $"{transport}.ssl"
             : $"{SettingKeys.Section}.tls";
-        return problem is null ? [] : [new(ProblemSeverity.Error, section, null, problem.Replace($"{section}.", "", StringComparison.Ordinal), ProblemKind.Certificate)];
+        return problem is null
+            ? []
+            : [new(
+                ProblemSeverity.Error, section, null,
+                problem.Replace($"{section}.", "", StringComparison.Ordinal), ProblemKind.Certificate)];
     }
 }

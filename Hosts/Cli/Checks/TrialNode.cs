@@ -10,8 +10,8 @@ using Akka.Configuration.Hocon;
 namespace ActorUdp.Cli.Checks;
 
 /// <summary>
-/// Starts a node with the settings of a file, because only that shows everything that Akka refuses. The node listens on the loopback address, connects
-/// to no other node, and has no extensions.
+/// Starts a node with the settings of a file, because only that shows everything that Akka refuses. The node listens on the
+/// loopback address, connects to no other node, and has no extensions.
 /// </summary>
 internal sealed class TrialNode
 {
@@ -50,8 +50,11 @@ internal sealed class TrialNode
         // This command lacks the transports and adapters of the program.
         foreach (var section in transports)
         {
-            if (!section.StartsWith("akka.remote.dot-netty.", StringComparison.Ordinal) && !file.HasPath($"{section}.transport-class"))
+            if (!section.StartsWith("akka.remote.dot-netty.", StringComparison.Ordinal)
+                && !file.HasPath($"{section}.transport-class"))
+            {
                 text += $"{section}.transport-class = {NodeFile.NameOf(typeof(UdpAddressTransport))}\n";
+            }
             if (file.GetStringList($"{section}.applied-adapters", []).Any(name => name is not ("trttl" or "gremlin")))
                 text += $"{section}.applied-adapters = []\n";
         }
@@ -71,7 +74,9 @@ internal sealed class TrialNode
 
     /// <param name="file">The content of a file without other errors.</param>
     /// <param name="hasRemoting">Whether Akka's messages use ActorUdp.</param>
-    /// <param name="isComplete">Whether the file still has all its types. If not, a node may fail although the program starts.</param>
+    /// <param name="isComplete">
+    /// Whether the file still has all its types. If not, a node may fail although the program starts.
+    /// </param>
     /// <returns>What prevents the start.</returns>
     public static IReadOnlyList<ConfigurationProblem> Start(Config file, bool hasRemoting, bool isComplete)
     {
@@ -82,7 +87,8 @@ internal sealed class TrialNode
             var key = node.FindCause(node._file.Root, "");
             node._problems.Add(isComplete
                 ? new(ProblemSeverity.Error, key, null, $"a node fails with this setting: {reason}", ProblemKind.WrongValue)
-                : ConfigurationProblem.Warning(key, null, $"without the program's types, a node fails with this setting: {reason}"));
+                : ConfigurationProblem.Warning(
+                    key, null, $"without the program's types, a node fails with this setting: {reason}"));
         }
         return node._problems;
     }
@@ -134,7 +140,8 @@ internal sealed class TrialNode
                 if (!_hasRemoting)
                     UdpTransport.Get(system).Bound.GetAwaiter().GetResult();
                 else if (system.Provider is UdpClusterActorRefProvider)
-                    _ = Cluster.Get(system).DowningProvider.DowningActorProps; // read later, and then Akka only logs what is wrong
+                    // read later, and then Akka only logs what is wrong
+                    _ = Cluster.Get(system).DowningProvider.DowningActorProps;
                 system.Abort();
             });
             return start.Wait(_timeout) ? null : $"it isn't ready after {_timeout.TotalSeconds} s";
@@ -171,19 +178,26 @@ internal sealed class TrialNode
     {
         var key = $"{(_hasRemoting ? _transport : SettingKeys.Section)}.hostname";
         var hostname = TransportSections.Resolve(_file).GetString(key, "")?.Trim() ?? "";
-        if (hostname.Length == 0 || hostname.StartsWith("unix:", StringComparison.Ordinal) || hostname.Equals("localhost", StringComparison.OrdinalIgnoreCase)
+        if (hostname.Length == 0 || hostname.StartsWith("unix:", StringComparison.Ordinal)
+            || hostname.Equals("localhost", StringComparison.OrdinalIgnoreCase)
             || hostname.Equals(Environment.MachineName, StringComparison.OrdinalIgnoreCase))
         {
             return;
         }
         if (!IPAddress.TryParse(hostname, out var address))
+        {
             Warn(key, hostname, "a node only starts on the machine with this name");
-        else if (!IPAddress.IsLoopback(address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any) && !IsLocal(address))
+        }
+        else if (!IPAddress.IsLoopback(address) && !address.Equals(IPAddress.Any)
+            && !address.Equals(IPAddress.IPv6Any) && !IsLocal(address))
+        {
             Warn(key, hostname, "this machine has another address. A node only starts on the one that has it");
+        }
     }
 
     private static bool IsLocal(IPAddress address) =>
-        NetworkInterface.GetAllNetworkInterfaces().SelectMany(card => card.GetIPProperties().UnicastAddresses).Any(own => own.Address.Equals(address));
+        NetworkInterface.GetAllNetworkInterfaces().SelectMany(card => card.GetIPProperties().UnicastAddresses).Any(own =>
+            own.Address.Equals(address));
 
     private void Warn(string key, string value, string message) =>
         _problems.Add(ConfigurationProblem.Warning(TransportSections.AsWritten(_file, key), value, message));

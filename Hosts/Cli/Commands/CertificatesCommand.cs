@@ -21,7 +21,8 @@ internal static class CertificatesCommand
 
     public static Command Create()
     {
-        var folder = new Argument<string>("DIR") { Description = "The folder to create or renew. It contains a folder for each node." };
+        var folder =
+            new Argument<string>("DIR") { Description = "The folder to create or renew. It contains a folder for each node." };
         var nodes = new Argument<string[]>("NODE")
         {
             Description = "The names of the nodes. Default: all nodes in the folder; for a new folder, node1 node2 node3.",
@@ -29,13 +30,15 @@ internal static class CertificatesCommand
         };
         var hosts = new Option<string[]>("--host")
         {
-            Description = "A host name or IP address of these nodes. Can be repeated. Default: those of the previous certificates, or this machine.",
+            Description = "A host name or IP address of these nodes. Can be repeated. "
+                + "Default: those of the previous certificates, or this machine.",
             HelpName = "HOST",
             DefaultValueFactory = _ => [],
         };
         var newAuthority = new Option<bool>("--new-authority")
         {
-            Description = "Creates a new authority that nodes trust in addition to the old one. The next run issues certificates of the new one.",
+            Description = "Creates a new authority that nodes trust in addition to the old one. "
+                + "The next run issues certificates of the new one.",
         };
         var json = Verb.Json();
         var command = new Command("certificates", "Creates an authority and TLS certificates for tests, or renews them.")
@@ -46,8 +49,12 @@ internal static class CertificatesCommand
         {
             foreach (var name in result.GetValue(nodes) ?? [])
             {
-                if ((name.Length > LongestName ? $"at most {LongestName} characters are possible" : FileName.Fault(name, windows: true)) is { } fault)
+                if ((name.Length > LongestName
+                    ? $"at most {LongestName} characters are possible"
+                    : FileName.Fault(name, windows: true)) is { } fault)
+                {
                     result.AddError($"'{Human.Clean(name)}' can't be the name of a node: {fault}");
+                }
             }
             foreach (var host in result.GetValue(hosts) ?? [])
             {
@@ -87,12 +94,16 @@ internal static class CertificatesCommand
             Output.Line($"{certificate.Node.Path}: valid until {Date(certificate)}, for {string.Join(", ", certificate.Hosts)}");
         if (issued.IsNewAuthority && issued.Trusted.Count > 1)
         {
-            Output.Line($"new authority: {issued.Trusted[0]}. When all nodes have read the new ca.crt, run this again without --new-authority.");
+            Output.Line(
+                $"new authority: {issued.Trusted[0]}. When all nodes have read the new ca.crt, "
+                    + "run this again without --new-authority.");
             return;
         }
         if (issued.Trusted.Count > 1)
         {
-            Output.Line("The nodes still trust the old authority. When all nodes use their new certificates, run this again to remove it.");
+            Output.Line(
+                "The nodes still trust the old authority. When all nodes use their new certificates, "
+                    + "run this again to remove it.");
             return;
         }
         var first = issued.Nodes[0].Node;
@@ -114,7 +125,8 @@ internal static class CertificatesCommand
         })]),
     };
 
-    private static string Date(IssuedCertificate certificate) => certificate.ValidUntil.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+    private static string Date(IssuedCertificate certificate) =>
+        certificate.ValidUntil.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
     private static string Quoted(string path) => SettingKind.Quote(Path.GetFullPath(path));
 }

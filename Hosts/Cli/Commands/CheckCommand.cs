@@ -13,12 +13,15 @@ internal static class CheckCommand
     {
         var files = new Argument<string[]>("FILE")
         {
-            Description = "A file with settings of ActorUdp and Akka: HOCON, appsettings.json or App.config. - is standard input.",
+            Description =
+                "A file with settings of ActorUdp and Akka: HOCON, appsettings.json or App.config. - is standard input.",
             Arity = ArgumentArity.OneOrMore,
         };
         var json = Verb.Json();
         var command = new Command(
-            "check", "Checks configuration files: whether a node starts with them, misspelt keys, certificates, and limits of this machine. "
+            "check",
+            "Checks configuration files: whether a node starts with them, misspelt keys, certificates, "
+                + "and limits of this machine. "
                 + "For this, it starts a node that only this machine can reach, and that connects to no other.")
         {
             files, json,
@@ -32,7 +35,8 @@ internal static class CheckCommand
     {
         foreach (var problem in problems)
             yield return $"{problem.Severity.ToString().ToLowerInvariant()}: {Human.Clean(problem.ToString())}";
-        var isUnverified = problems.Any(problem => problem is { Kind: ProblemKind.Unverified, Severity: ProblemSeverity.Warning });
+        var isUnverified = problems.Any(
+            problem => problem is { Kind: ProblemKind.Unverified, Severity: ProblemSeverity.Warning });
         if (!problems.Any(IsMistake))
             yield return $"{file}: {(isUnverified ? "works unless a warning applies" : "no mistakes found")}";
         else if (isOneOfSeveral)
@@ -66,7 +70,12 @@ internal static class CheckCommand
                 Output.Line(line);
         }
         if (json)
-            Output.Json(results is [var single] ? single : new JsonObject { ["status"] = isFaulty ? "Failed" : "Ok", ["files"] = new JsonArray([.. results]) });
+        {
+            Output.Json(
+                results is [var single]
+                    ? single
+                    : new JsonObject { ["status"] = isFaulty ? "Failed" : "Ok", ["files"] = new JsonArray([.. results]) });
+        }
         return isFaulty ? ExitCode.Failure : ExitCode.Success;
     }
 

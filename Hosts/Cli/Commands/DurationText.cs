@@ -8,7 +8,8 @@ internal static class DurationText
     /// <summary>Below the maximum of .NET's timers, which is 49 days.</summary>
     private static readonly TimeSpan _maximum = TimeSpan.FromHours(1000);
 
-    private static readonly (string Suffix, double Seconds)[] _units = [("ms", 0.001), ("us", 0.000001), ("s", 1), ("m", 60), ("h", 3600)];
+    private static readonly (string Suffix, double Seconds)[] _units =
+        [("ms", 0.001), ("us", 0.000001), ("s", 1), ("m", 60), ("h", 3600)];
 
     /// <summary>
     /// Parses a positive number with a unit (us, ms, s, m, h), at most 1000 hours. Without a unit, it is a number of seconds, as

@@ -31,7 +31,13 @@ internal sealed record FileOutcome(string Name, long Size, string Status, Stream
 
     public JsonObject ToJson()
     {
-        var json = new JsonObject { ["name"] = Name, ["bytes"] = Size, ["confirmedBytes"] = Result?.StoredBytes ?? 0, ["status"] = Status };
+        var json = new JsonObject
+        {
+            ["name"] = Name,
+            ["bytes"] = Size,
+            ["confirmedBytes"] = Result?.StoredBytes ?? 0,
+            ["status"] = Status,
+        };
         if (Result?.Refusal is { } refusal)
             json["reason"] = refusal.ToString();
         if (Text is not null)

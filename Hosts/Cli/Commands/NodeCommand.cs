@@ -14,10 +14,19 @@ internal static class NodeCommand
         var listen = Verb.Listen("The address of this node. With port 0, the system chooses a port. Default: 127.0.0.1:0.");
         var name = Verb.Name();
         var peers = Verb.Peers();
-        var output = new Option<string?>("--out") { Description = "The folder for received files. Without it, the node refuses files.", HelpName = "DIR" };
-        var print = new Option<bool>("--print") { Description = "Prints received lines to stdout. Without it, the node refuses lines." };
+        var output = new Option<string?>("--out")
+        {
+            Description = "The folder for received files. Without it, the node refuses files.",
+            HelpName = "DIR",
+        };
+        var print =
+            new Option<bool>("--print") { Description = "Prints received lines to stdout. Without it, the node refuses lines." };
         var dashboard = Verb.Number(
-            "--dashboard", "The port of a web page that shows all peers, only for this machine. With 0, the system chooses a port.", "PORT", 0, ushort.MaxValue);
+            "--dashboard",
+            "The port of a web page that shows all peers, only for this machine. With 0, the system chooses a port.",
+            "PORT",
+            0,
+            ushort.MaxValue);
         var config = Verb.Config();
         var cluster = Verb.ClusterId();
         var tls = Verb.Tls();
@@ -54,7 +63,8 @@ internal static class NodeCommand
         var folder = directory is null ? null : OpenFolder(directory);
         var log = new NodeLog(json, print);
         using var outputGone = new CancellationTokenSource();
-        await using var host = await HostSystem.StartAsync(options, system => HostSystem.OpenEvents(system, log.Event)).ConfigureAwait(false);
+        await using var host = await HostSystem.StartAsync(options, system => HostSystem.OpenEvents(system, log.Event))
+            .ConfigureAwait(false);
         if (folder is not null)
             host.Transport.ReceiveStreams(folder);
         var lines = print ? StandardOutput.Open() : null;
@@ -65,7 +75,9 @@ internal static class NodeCommand
         };
         host.Register(LineReceiver.Recipient, Props.Create<LineReceiver>(lines, linesFailed));
         log.Listening(host.Transport);
-        await using var server = dashboard is { } port ? await DashboardServer.StartAsync(host.System, port).ConfigureAwait(false) : null;
+        await using var server = dashboard is { } port
+            ? await DashboardServer.StartAsync(host.System, port).ConfigureAwait(false)
+            : null;
         if (server is not null)
             log.Dashboard(server.Urls.Single());
         foreach (var peer in peers)
@@ -109,14 +121,24 @@ internal static class NodeCommand
     // Writes text to stderr. JSON goes to stdout, or to stderr if stdout is for received lines.
     private sealed class NodeLog(bool json, bool stdoutIsTaken)
     {
-        private readonly TextWriter _target = TextWriter.Synchronized(json && !stdoutIsTaken ? System.Console.Out : System.Console.Error);
+        private readonly TextWriter _target =
+            TextWriter.Synchronized(json && !stdoutIsTaken ? System.Console.Out : System.Console.Error);
 
         public void Listening(UdpTransport transport)
         {
             if (json)
-                Write(new JsonObject { ["event"] = "Listening", ["address"] = transport.LocalAddress.ToString(), ["name"] = transport.NodeName });
+            {
+                Write(new JsonObject
+                {
+                    ["event"] = "Listening",
+                    ["address"] = transport.LocalAddress.ToString(),
+                    ["name"] = transport.NodeName,
+                });
+            }
             else
+            {
                 _target.WriteLine($"listening on {transport.LocalAddress} as {Human.Clean(transport.NodeName)}");
+            }
         }
 
         public void Dashboard(string address)

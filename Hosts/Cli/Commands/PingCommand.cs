@@ -30,7 +30,8 @@ internal static class PingCommand
         var address = Verb.Address();
         var count = Verb.Number("--count", "The number of pings. Default: until Ctrl-C.", "N", 1, int.MaxValue, "-c");
         var interval = Verb.Duration("--interval", "The time between two pings. Default: 1s.", "-i");
-        var size = Verb.Number("--size", "The size of a ping in bytes. Default: 56.", "BYTES", Pinger.MinimumSize, int.MaxValue, "-s");
+        var size = Verb.Number(
+            "--size", "The size of a ping in bytes. Default: 56.", "BYTES", Pinger.MinimumSize, int.MaxValue, "-s");
         var listen = Verb.ClientAddress();
         var name = Verb.Name();
         var config = Verb.Config();
@@ -38,7 +39,8 @@ internal static class PingCommand
         var tls = Verb.Tls();
         var headers = Verb.Headers();
         var json = Verb.Json();
-        var command = new Command("ping", "Measures round-trip times to a node, and tries UDP batches. The exit code is 1 if no answer arrives.")
+        var command = new Command(
+            "ping", "Measures round-trip times to a node, and tries UDP batches. The exit code is 1 if no answer arrives.")
         {
             address, count, interval, size, listen, name, config, cluster, tls, headers, json,
         };
@@ -79,7 +81,11 @@ internal static class PingCommand
         using var pinger = new Pinger(host, peer, size, (number, time) =>
         {
             if (!json)
-                Output.Line(string.Create(CultureInfo.InvariantCulture, $"{size} bytes from {peer}: seq={number} time={Human.Duration(time)} path={PathTo(host, peer)}"));
+            {
+                Output.Line(string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{size} bytes from {peer}: seq={number} time={Human.Duration(time)} path={PathTo(host, peer)}"));
+            }
         });
         try
         {
@@ -100,7 +106,8 @@ internal static class PingCommand
         return pinger.Times.TotalCount > 0 ? ExitCode.Success : ExitCode.Failure;
     }
 
-    private static async Task PingAsync(Pinger pinger, PeerAddress peer, int? count, TimeSpan interval, CancellationToken interrupted)
+    private static async Task PingAsync(
+        Pinger pinger, PeerAddress peer, int? count, TimeSpan interval, CancellationToken interrupted)
     {
         using var timer = new PeriodicTimer(interval);
         var started = Stopwatch.GetTimestamp();

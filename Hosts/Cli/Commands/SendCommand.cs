@@ -12,10 +12,20 @@ internal static class SendCommand
     public static Command Create()
     {
         var address = Verb.Address();
-        var files = new Argument<string[]>("FILE") { Description = "The files to send, also pipes and devices. - is stdin.", Arity = ArgumentArity.ZeroOrMore };
+        var files = new Argument<string[]>("FILE")
+        {
+            Description = "The files to send, also pipes and devices. - is stdin.",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
         var lines = new Option<bool>("--lines") { Description = "Sends the lines of stdin instead of files, each as a message." };
-        var name = new Option<string?>("--as") { Description = "The name of the file at the node. Allowed with one file. Default: its own name, or stdin.", HelpName = "NAME" };
-        var timeout = Verb.Duration("--timeout", "Fails if the node hasn't confirmed everything after this time. Default: no limit while the node answers.");
+        var name = new Option<string?>("--as")
+        {
+            Description = "The name of the file at the node. Allowed with one file. Default: its own name, or stdin.",
+            HelpName = "NAME",
+        };
+        var timeout = Verb.Duration(
+            "--timeout",
+            "Fails if the node hasn't confirmed everything after this time. Default: no limit while the node answers.");
         var listen = Verb.ClientAddress();
         var nodeName = Verb.Name();
         var config = Verb.Config();
@@ -23,7 +33,8 @@ internal static class SendCommand
         var tls = Verb.Tls();
         var headers = Verb.Headers();
         var json = Verb.Json();
-        var command = new Command("send", "Sends files, or the lines of stdin. The exit code is 0 if the node has confirmed everything.")
+        var command = new Command(
+            "send", "Sends files, or the lines of stdin. The exit code is 0 if the node has confirmed everything.")
         {
             address, files, lines, name, timeout, listen, nodeName, config, cluster, tls, headers, json,
         };
@@ -79,7 +90,8 @@ internal static class SendCommand
         }
         catch (OperationCanceledException) when (!interrupted.IsCancellationRequested)
         {
-            throw new CommandException($"{request.Peer} didn't answer within the --timeout of {Human.Duration(request.Timeout!.Value)}");
+            throw new CommandException(
+                $"{request.Peer} didn't answer within the --timeout of {Human.Duration(request.Timeout!.Value)}");
         }
     }
 
@@ -124,7 +136,8 @@ internal static class SendCommand
                 !request.Json && !file.IsTyped,
                 Human.Clean(name),
                 file.FindLength(),
-                progress => file.SendAsync(host.Transport, request.Peer, name, new StreamOptions { Progress = new Stored(progress) }, limit))
+                progress => file.SendAsync(
+                    host.Transport, request.Peer, name, new StreamOptions { Progress = new Stored(progress) }, limit))
                 .ConfigureAwait(false);
             return FileOutcome.Of(name, file.Size, result);
         }
@@ -158,7 +171,8 @@ internal static class SendCommand
         using var input = System.Console.OpenStandardInput();
         // No progress bar in a terminal where the user types the lines.
         var report = await ProgressBar.RunAsync(
-            !request.Json && System.Console.IsInputRedirected, "lines", null, progress => sender.SendAsync(input, progress, limit)).ConfigureAwait(false);
+            !request.Json && System.Console.IsInputRedirected, "lines", null,
+            progress => sender.SendAsync(input, progress, limit)).ConfigureAwait(false);
         if (report.Failure == LineFailure.Interrupted && !interrupted.IsCancellationRequested)
             report = report with { Failure = LineFailure.TimedOut, Text = TimedOut(request) };
         if (request.Json)
@@ -170,7 +184,11 @@ internal static class SendCommand
         if (report.Failure is null)
         {
             if (!request.Json)
-                Output.Line($"{Human.Count((long)report.Read)} lines ({Human.Bytes(report.ConfirmedBytes)}) confirmed in {Human.Duration(report.Time)}");
+            {
+                Output.Line(
+                    $"{Human.Count((long)report.Read)} lines ({Human.Bytes(report.ConfirmedBytes)}) confirmed in "
+                        + $"{Human.Duration(report.Time)}");
+            }
             return true;
         }
         var rest = report.Unconfirmed == 0
@@ -178,12 +196,14 @@ internal static class SendCommand
             : $"{Human.Count((long)report.Unconfirmed)} not confirmed, from line {report.Confirmed + 1} on";
         var confirmed = report.Read == 0
             ? "no lines were sent"
-            : $"{Human.Count((long)report.Confirmed)} of {Human.Count((long)report.Read)} lines that were read are confirmed, {rest}";
+            : $"{Human.Count((long)report.Confirmed)} of {Human.Count((long)report.Read)} lines that were read are confirmed, "
+                + $"{rest}";
         Output.Error($"{report.Failure}: {report.Text}; {confirmed}");
         return false;
     }
 
-    private static string TimedOut(Request request) => $"not confirmed within the --timeout of {Human.Duration(request.Timeout!.Value)}";
+    private static string TimedOut(Request request) =>
+        $"not confirmed within the --timeout of {Human.Duration(request.Timeout!.Value)}";
 
     private sealed record Request(PeerAddress Peer, string[] Files, string? Name, bool Lines, TimeSpan? Timeout, bool Json);
 

@@ -86,7 +86,8 @@ internal sealed class SentFile(string path)
             yield return block.AsMemory(0, length);
         }
 
-        // Ctrl+C also ends the writer of a pipe, often before this process has handled the signal. That end must not complete the file.
+        // Ctrl+C also ends the writer of a pipe, often before this process has handled the signal.
+        // That end must not complete the file.
         await Task.Delay(_signalDelay, limit).ConfigureAwait(false);
     }
 

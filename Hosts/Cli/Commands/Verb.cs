@@ -14,7 +14,8 @@ internal static class Verb
 {
     public static Option<bool> Json() => new("--json") { Description = "Prints the result as JSON." };
 
-    public static Option<string?> Config() => new("--config") { Description = "A HOCON file with the section actor-udp.", HelpName = "FILE" };
+    public static Option<string?> Config() =>
+        new("--config") { Description = "A HOCON file with the section actor-udp.", HelpName = "FILE" };
 
     public static Option<string?> ClusterId() =>
         new("--cluster-id") { Description = "Nodes with different cluster IDs reject each other.", HelpName = "ID" };
@@ -25,7 +26,8 @@ internal static class Verb
         HelpName = "PATH",
     };
 
-    public static Option<string?> Name() => new("--name") { Description = "The name of this node in the logs of others.", HelpName = "NAME" };
+    public static Option<string?> Name() =>
+        new("--name") { Description = "The name of this node in the logs of others.", HelpName = "NAME" };
 
     public static Option<PeerAddress?> Listen(string description) => new("--listen")
     {
@@ -40,7 +42,8 @@ internal static class Verb
 
     public static Argument<PeerAddress> Address() => new("ADDRESS")
     {
-        Description = "The address of the node: host:port, [ipv6]:port, unix:/path, or wss://host/path for a gateway. For gateways, HTTPS_PROXY may name a proxy.",
+        Description = "The address of the node: host:port, [ipv6]:port, unix:/path, or wss://host/path for a gateway. "
+            + "For gateways, HTTPS_PROXY may name a proxy.",
         CustomParser = result => ParseAddress(result, result.Tokens[0].Value, mayBeZero: false),
     };
 
@@ -168,7 +171,8 @@ internal static class Verb
         if (PeerAddress.TryParse(text, out var address) && (mayBeZero || address.CanBeDialed))
             return address;
         result.AddError(address is null
-            ? $"'{text}' is no address; examples: 10.0.0.7:9000, [fd00::7]:9000, unix:/run/app/node.sock, wss://shop.example/cluster"
+            ? $"'{text}' is no address; examples: 10.0.0.7:9000, [fd00::7]:9000, unix:/run/app/node.sock, "
+                + "wss://shop.example/cluster"
             : $"'{text}' can't be used: the port must be from 1 to 65535");
         return null;
     }

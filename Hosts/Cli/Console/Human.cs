@@ -18,7 +18,8 @@ internal static class Human
             unit++;
         }
         var format = unit == 0 || bytes >= 100 ? "0" : bytes >= 10 ? "0.0" : "0.00";
-        return string.Create(CultureInfo.InvariantCulture, $"{bytes.ToString(format, CultureInfo.InvariantCulture)} {_units[unit]}");
+        return string.Create(
+            CultureInfo.InvariantCulture, $"{bytes.ToString(format, CultureInfo.InvariantCulture)} {_units[unit]}");
     }
 
     /// <summary>Formats bytes per second. Shorter durations than a microsecond count as a microsecond.</summary>

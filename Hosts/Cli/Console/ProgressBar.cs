@@ -18,14 +18,22 @@ internal static class ProgressBar
     /// <param name="total">The total amount. Null: unknown, so only the rate is shown.</param>
     /// <param name="work">The work. It reports its progress to the argument.</param>
     /// <param name="isBytes">Whether amounts are in bytes. Otherwise, the title names the unit.</param>
-    public static async Task<T> RunAsync<T>(bool wanted, string title, double? total, Func<IWorkProgress, Task<T>> work, bool isBytes = true)
+    public static async Task<T> RunAsync<T>(
+        bool wanted, string title, double? total, Func<IWorkProgress, Task<T>> work, bool isBytes = true)
     {
         if (!wanted || System.Console.IsErrorRedirected)
             return await work(SilentProgress.Instance).ConfigureAwait(false);
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(System.Console.Error) });
         ProgressColumn[] columns = total is null
             ? [new TaskDescriptionColumn(), new SpinnerColumn(), new TransferSpeedColumn()]
-            : [new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), .. Rate(isBytes), new RemainingTimeColumn()];
+            :
+            [
+                new TaskDescriptionColumn(),
+                new ProgressBarColumn(),
+                new PercentageColumn(),
+                .. Rate(isBytes),
+                new RemainingTimeColumn(),
+            ];
         return await console.Progress().AutoClear(true).Columns(columns).StartAsync(async context =>
         {
             var task = context.AddTask(Markup.Escape(title), maxValue: Math.Max(total ?? double.MaxValue, 1));

@@ -1,7 +1,8 @@
 namespace ActorUdp.Cli.Demo;
 
 /// <summary>A typical message of an application. Akka's default serializer writes it without any configuration.</summary>
-internal sealed record Order(long Number, string Customer, string City, string Note, double Total, DateTime Placed, List<OrderLine> Lines)
+internal sealed record Order(
+    long Number, string Customer, string City, string Note, double Total, DateTime Placed, List<OrderLine> Lines)
 {
     /// <summary>An order with three lines.</summary>
     public static Order Example { get; } = new(

@@ -32,8 +32,8 @@ internal enum LineFrameKind : byte
 
 /// <summary>
 /// A frame of the line protocol: type (one byte), random ID of the stream (u64), number (u64), and the bytes of the line.
-/// <see cref="LineFrameKind.Refuse"/> has UTF-8 text instead of a line. Numbers are little-endian. They reveal lost lines: a node only
-/// prints the line that follows the previous one. After a restart, a node doesn't continue earlier streams.
+/// <see cref="LineFrameKind.Refuse"/> has UTF-8 text instead of a line. Numbers are little-endian. They reveal lost lines: a node
+/// only prints the line that follows the previous one. After a restart, a node doesn't continue earlier streams.
 /// </summary>
 internal readonly record struct LineFrame(LineFrameKind Kind, ulong Stream, ulong Number, ReadOnlyMemory<byte> Bytes)
 {

@@ -44,7 +44,8 @@ internal enum LineFailure
 /// <param name="Failure">The failure. Null if all lines were confirmed.</param>
 /// <param name="Text">A description of the failure.</param>
 /// <param name="Time">The time from the start to the end.</param>
-internal sealed record LineReport(ulong Read, ulong Confirmed, long ConfirmedBytes, LineFailure? Failure, string? Text, TimeSpan Time)
+internal sealed record LineReport(
+    ulong Read, ulong Confirmed, long ConfirmedBytes, LineFailure? Failure, string? Text, TimeSpan Time)
 {
     /// <summary>The number of lines that may not have been printed.</summary>
     public ulong Unconfirmed => Read - Confirmed;

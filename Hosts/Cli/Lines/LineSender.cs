@@ -44,7 +44,8 @@ internal sealed class LineSender : IDisposable
         _ticks = new Timer(_ => OnTick(), null, _tickInterval, _tickInterval);
     }
 
-    private int MaximumLine => checked((int)_host.Transport.Settings.MaximumMessageSize) - LineFrame.HeaderLength - RoomForEnvelope;
+    private int MaximumLine =>
+        checked((int)_host.Transport.Settings.MaximumMessageSize) - LineFrame.HeaderLength - RoomForEnvelope;
 
     private bool IsWaiting => !_begun.Task.IsCompleted || _window.Confirmed < _window.Sent;
 
@@ -71,7 +72,9 @@ internal sealed class LineSender : IDisposable
                 failure = _failure;
         }
         _channel.TrySend(LineFrame.Encode(LineFrameKind.End, _stream, _window.Sent));
-        return new LineReport(_window.Sent, _window.Confirmed, _window.ConfirmedBytes, failure?.Failure, failure?.Text, Stopwatch.GetElapsedTime(started));
+        return new LineReport(
+            _window.Sent, _window.Confirmed, _window.ConfirmedBytes, failure?.Failure,
+            failure?.Text, Stopwatch.GetElapsedTime(started));
     }
 
     public void Dispose()
@@ -119,7 +122,11 @@ internal sealed class LineSender : IDisposable
             if (result == SendResult.Accepted)
                 return;
             if (result == SendResult.TooLarge)
-                Fail(LineFailure.LineTooLong, $"line {_window.Sent} is longer than the node takes; its actor-udp.maximum-message-size bounds it");
+            {
+                Fail(
+                    LineFailure.LineTooLong,
+                    $"line {_window.Sent} is longer than the node takes; its actor-udp.maximum-message-size bounds it");
+            }
             await Task.Delay(_retryInterval, _over.Token).ConfigureAwait(false);
         }
     }

@@ -35,7 +35,8 @@ internal sealed class LineSplitter(Stream input, int maximumLine) : IDisposable
             MakeRoom();
             // A read from a console or a pipe blocks and can't be cancelled. After a cancellation, it continues in the
             // background.
-            var read = await input.ReadAsync(_buffer.AsMemory(_end), CancellationToken.None).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
+            var read = await input.ReadAsync(_buffer.AsMemory(_end), CancellationToken.None)
+                .AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
             _inputEnded = read == 0;
             _end += read;
         }

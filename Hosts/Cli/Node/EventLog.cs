@@ -15,13 +15,18 @@ internal static class EventLog
         PeerReachable e => $"{e.Peer} is reachable again",
         PeerRestarted e => $"{e.Peer} has restarted",
         PeerRejected e => $"{e.Peer} rejected this node ({e.Reason}): {Human.Clean(e.Text)}",
-        TlsFailed e => $"the TLS handshake {(e.IsInbound ? "that" : "with")} {e.Peer}{(e.IsInbound ? " began" : "")} failed ({e.Problem}): {Human.Clean(e.Text)}",
+        TlsFailed e =>
+            $"the TLS handshake {(e.IsInbound ? "that" : "with")} {e.Peer}{(e.IsInbound ? " began" : "")} failed ({e.Problem}): "
+            + $"{Human.Clean(e.Text)}",
         PeerClosed e => $"{e.Peer} closed this node's connection ({e.Reason})",
         PeerLeft e => $"{e.Peer} has closed its connection ({e.Reason})",
         MessagesUndelivered e => $"{e.Count} messages ({Human.Bytes(e.Bytes)}) to {e.Peer} were not delivered ({e.Reason})",
         MessageDropped e => $"dropped a message from {e.Peer} ({e.Reason}): {Human.Clean(e.Detail)}",
-        StreamReceived e => $"received {Human.Clean(e.Name)} from {e.Peer}: {Human.Bytes(e.Length)} in {Human.Duration(e.Time)} ({Human.Rate(e.Length, e.Time)})",
-        StreamInterrupted e => $"{Human.Clean(e.Name)} from {e.Peer} was not received ({e.Reason?.ToString() ?? "Silent"}): {Human.Clean(e.Text)}",
+        StreamReceived e =>
+            $"received {Human.Clean(e.Name)} from {e.Peer}: {Human.Bytes(e.Length)} in {Human.Duration(e.Time)} "
+            + $"({Human.Rate(e.Length, e.Time)})",
+        StreamInterrupted e =>
+            $"{Human.Clean(e.Name)} from {e.Peer} was not received ({e.Reason?.ToString() ?? "Silent"}): {Human.Clean(e.Text)}",
         EndpointRestarted e => $"restarted the {e.Kind.ToString().ToLowerInvariant()} for {e.Peer}: {e.Cause.Message}",
         ListenerRestarted e => $"restarted the listener on {e.Address}",
         SocketBufferClamped e => $"the {e.Buffer} buffer is {Human.Bytes(e.Granted)} instead of {Human.Bytes(e.Wanted)}",

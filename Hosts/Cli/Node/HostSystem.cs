@@ -57,8 +57,8 @@ internal sealed class HostSystem : IAsyncDisposable
     }
 
     /// <summary>
-    /// Starts an actor that passes replies from other nodes to <paramref name="handler"/>, each as a <see cref="PeerMessage"/>, and
-    /// the transport's events if <paramref name="events"/> is true. It is registered under the name of its path.
+    /// Starts an actor that passes replies from other nodes to <paramref name="handler"/>, each as a <see cref="PeerMessage"/>,
+    /// and the transport's events if <paramref name="events"/> is true. It is registered under the name of its path.
     /// </summary>
     public IActorRef OpenPort(Action<object> handler, bool events)
     {

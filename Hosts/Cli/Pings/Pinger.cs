@@ -6,7 +6,9 @@ using HdrHistogram;
 
 namespace ActorUdp.Cli.Pings;
 
-/// <summary>Measures round trips on the control channel: numbered messages that a <see cref="PingResponder"/> sends back.</summary>
+/// <summary>
+/// Measures round trips on the control channel: numbered messages that a <see cref="PingResponder"/> sends back.
+/// </summary>
 internal sealed class Pinger : IDisposable
 {
     /// <summary>The size of a number and a timestamp, which each ping contains.</summary>

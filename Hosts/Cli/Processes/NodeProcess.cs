@@ -139,7 +139,8 @@ internal class NodeProcess : IDisposable
         var id = Interlocked.Increment(ref _commands);
         var mark = Mark;
         Do(command, [("id", id), .. arguments]);
-        var done = await WaitAsync(mark, e => (int?)e.Json["id"] == id, limit, $"has done '{command}'", cancellationToken).ConfigureAwait(false);
+        var done = await WaitAsync(mark, e => (int?)e.Json["id"] == id, limit, $"has done '{command}'", cancellationToken)
+            .ConfigureAwait(false);
         return done.Json["error"] is { } error ? throw new NodeProcessException($"{Name}: {error}") : done.Json;
     }
 
@@ -166,7 +167,11 @@ internal class NodeProcess : IDisposable
             }
             var left = limit - Stopwatch.GetElapsedTime(started);
             if (left <= TimeSpan.Zero)
-                throw new NodeProcessException($"{Name} did not say within {Human.Duration(limit)} that it {what}{(Errors is { Length: > 0 } errors ? $": {errors}" : "")}");
+            {
+                throw new NodeProcessException(
+                    $"{Name} did not say within {Human.Duration(limit)} that it "
+                        + $"{what}{(Errors is { Length: > 0 } errors ? $": {errors}" : "")}");
+            }
             await changed.WaitAsync(left, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
         }

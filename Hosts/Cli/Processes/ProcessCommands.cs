@@ -28,7 +28,8 @@ internal sealed class ProcessCommands
     }
 
     /// <inheritdoc cref="On(string, Func{JsonObject, Task{JsonObject}})"/>
-    public ProcessCommands On(string name, Func<JsonObject, JsonObject> run) => On(name, arguments => Task.FromResult(run(arguments)));
+    public ProcessCommands On(string name, Func<JsonObject, JsonObject> run) =>
+        On(name, arguments => Task.FromResult(run(arguments)));
 
     /// <summary>Adds a command without a result.</summary>
     public ProcessCommands On(string name, Func<JsonObject, Task> run) => On(name, async arguments =>

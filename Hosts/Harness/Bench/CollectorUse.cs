@@ -10,7 +10,8 @@ public readonly record struct CollectorUse(double Gen0, double Gen1, double Gen2
     public double PauseMs => Pause.TotalMilliseconds;
 
     /// <summary>Returns the values of this process.</summary>
-    public static CollectorUse Now() => new(GC.CollectionCount(0), GC.CollectionCount(1), GC.CollectionCount(2), GC.GetTotalPauseDuration());
+    public static CollectorUse Now() =>
+        new(GC.CollectionCount(0), GC.CollectionCount(1), GC.CollectionCount(2), GC.GetTotalPauseDuration());
 
     /// <summary>The median of each figure.</summary>
     public static CollectorUse MedianOf(IReadOnlyList<CollectorUse> runs) => new(

@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace ActorUdp.Workbench.Bench.Subjects;
 
 /// <summary>
-/// Decides when an actor sends the next message one way. The recipients limit the number of messages on their way, so that no queue
-/// overflows. A run ends with a marked message to each recipient. Owned by the sending actor.
+/// Decides when an actor sends the next message one way. The recipients limit the number of messages on their way, so that no
+/// queue overflows. A run ends with a marked message to each recipient. Owned by the sending actor.
 /// </summary>
 /// <param name="window">The most messages on their way.</param>
 /// <param name="grant">How many messages a grant of the recipients stands for.</param>

@@ -25,7 +25,11 @@ public readonly record struct ProcessUse(TimeSpan Processor, long Allocated, lon
         };
 
     public static ProcessUse operator -(ProcessUse after, ProcessUse before) =>
-        new(after.Processor - before.Processor, after.Allocated - before.Allocated, after.Wire - before.Wire, after.Collector - before.Collector)
+        new(
+            after.Processor - before.Processor,
+            after.Allocated - before.Allocated,
+            after.Wire - before.Wire,
+            after.Collector - before.Collector)
         {
             Compiled = after.Compiled - before.Compiled,
             TransportThreads = after.TransportThreads?.ToDictionary(

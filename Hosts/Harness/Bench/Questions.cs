@@ -30,7 +30,8 @@ public sealed class Questions(JsonObject command)
             long count = 0;
             do
             {
-                await ask(recipients == 0 ? client : (int)(((client * recipients / Clients) + count) % recipients)).ConfigureAwait(false);
+                await ask(recipients == 0 ? client : (int)(((client * recipients / Clients) + count) % recipients))
+                    .ConfigureAwait(false);
                 count++;
             }
             while (Stopwatch.GetTimestamp() < until);

@@ -10,7 +10,8 @@ internal sealed class Daemons : Application
         if (!node.IsWorker)
             return;
         var settings = ShardedDaemonProcessSettings.Create(node.System).WithRole(Node.Role);
-        ShardedDaemonProcess.Get(node.System).Init("projections", 2, _ => Props.Create<Projection>(), settings, stopMessage: false);
+        ShardedDaemonProcess.Get(node.System)
+            .Init("projections", 2, _ => Props.Create<Projection>(), settings, stopMessage: false);
     }
 
     private sealed class Projection : ReceiveActor, IWithTimers

@@ -19,7 +19,8 @@ internal sealed class Feed : Application
                 .ToMaterialized(Sink.Ignore<int>(), Keep.Both)
                 .Run(Context.Materializer());
             done.PipeTo(self, success: _ => PoisonPill.Instance);
-            Receive<int>(id => Context.Child($"{id}").GetOrElse(() => Context.ActorOf(Props.Create<Device>(), $"{id}")).Forward(id));
+            Receive<int>(
+                id => Context.Child($"{id}").GetOrElse(() => Context.ActorOf(Props.Create<Device>(), $"{id}")).Forward(id));
             Receive<string>(_ => feed.Shutdown());
         }
     }

@@ -2,7 +2,9 @@ using Akka.Cluster.Sharding;
 
 namespace ActorUdp.Judge.Applications;
 
-/// <summary>An entity is a hand-written parent of a persistent actor. It passivates after each fifth order that it forwards.</summary>
+/// <summary>
+/// An entity is a hand-written parent of a persistent actor. It passivates after each fifth order that it forwards.
+/// </summary>
 internal sealed class Guarded : Application
 {
     public override int WriteTime => 50;

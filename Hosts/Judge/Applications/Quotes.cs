@@ -1,6 +1,8 @@
 namespace ActorUdp.Judge.Applications;
 
-/// <summary>An entity lets its child work for 1.5 s, and keeps the result in its stash for the 0.5 s that storing takes.</summary>
+/// <summary>
+/// An entity lets its child work for 1.5 s, and keeps the result in its stash for the 0.5 s that storing takes.
+/// </summary>
 internal sealed class Quotes : Application
 {
     public override void SetUp(Node node) => node.StartEntities("quotes", Props.Create<Quote>());

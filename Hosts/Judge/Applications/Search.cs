@@ -1,6 +1,8 @@
 namespace ActorUdp.Judge.Applications;
 
-/// <summary>A singleton starts a child for each request, which asks all entities, and answers when it has their results.</summary>
+/// <summary>
+/// A singleton starts a child for each request, which asks all entities, and answers when it has their results.
+/// </summary>
 internal sealed class Search : Application
 {
     public override void SetUp(Node node)

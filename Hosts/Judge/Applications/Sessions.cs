@@ -2,7 +2,9 @@ using Akka.Cluster.Sharding;
 
 namespace ActorUdp.Judge.Applications;
 
-/// <summary>Persistent entities passivate when they are idle. They have their own stop message, as Akka's manual advises.</summary>
+/// <summary>
+/// Persistent entities passivate when they are idle. They have their own stop message, as Akka's manual advises.
+/// </summary>
 internal sealed class Sessions : Application
 {
     private const string Stop = "stop";

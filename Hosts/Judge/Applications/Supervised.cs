@@ -11,7 +11,8 @@ internal sealed class Supervised : Application
     public override void SetUp(Node node)
     {
         var pause = TimeSpan.FromSeconds(1);
-        node.StartEntities("orders", BackoffSupervisor.Props(Backoff.OnFailure(Props.Create<Orders>(), "orders", pause, pause, 0, -1)));
+        node.StartEntities(
+            "orders", BackoffSupervisor.Props(Backoff.OnFailure(Props.Create<Orders>(), "orders", pause, pause, 0, -1)));
     }
 
     public override void Load(Node front) => front.EveryEntity(152, key => front.Tell("orders", key));

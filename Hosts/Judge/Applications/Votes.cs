@@ -23,7 +23,8 @@ internal sealed class Votes : Application
             {
                 Jobs.Begin(job);
                 var vote = new Vote(job, Sender);
-                replicator.Tell(Dsl.Update(new GCounterKey(job.Key), GCounter.Empty, majority, vote, votes => votes.Increment(cluster)));
+                replicator.Tell(
+                    Dsl.Update(new GCounterKey(job.Key), GCounter.Empty, majority, vote, votes => votes.Increment(cluster)));
             });
             Receive<UpdateSuccess>(success =>
             {

@@ -18,11 +18,14 @@ internal sealed class ChosenMoves
         private bool _hasMoved;
 
         public Task<IActorRef> AllocateShard(
-            IActorRef requester, string shardId, IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations) =>
+            IActorRef requester,
+            string shardId,
+            IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations) =>
             Task.FromResult(currentShardAllocations.MinBy(region => (region.Value.Count, region.Key.Path.Address.Host)).Key);
 
         public Task<IImmutableSet<string>> Rebalance(
-            IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations, IImmutableSet<string> rebalanceInProgress)
+            IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations,
+            IImmutableSet<string> rebalanceInProgress)
         {
             IImmutableSet<string> moving = moves._shard is { } shard && !_hasMoved ? [shard] : [];
             _hasMoved |= moving.Count > 0;

@@ -34,7 +34,9 @@ internal static class News
             Sender.Tell(new ActorIdentity("desk", await Context.ActorSelection(desk).ResolveOne(TimeSpan.FromSeconds(10)))));
     }
 
-    /// <summary>Answers requests, and sends news. Each fifth message takes the subscriber's path instead of its reference.</summary>
+    /// <summary>
+    /// Answers requests, and sends news. Each fifth message takes the subscriber's path instead of its reference.
+    /// </summary>
     private sealed class Desk : ReceiveActor, IWithTimers
     {
         private int _sent;

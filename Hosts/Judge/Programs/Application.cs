@@ -35,7 +35,9 @@ internal abstract partial class Application
     {
     }
 
-    /// <summary>Begins more work, so that its slowest actors are busy two thirds of the time. Some have nothing to wait for.</summary>
+    /// <summary>
+    /// Begins more work, so that its slowest actors are busy two thirds of the time. Some have nothing to wait for.
+    /// </summary>
     public virtual void Load(Node front)
     {
     }

@@ -87,7 +87,8 @@ internal sealed class Node(ActorSystem system, bool isWorker)
     }
 
     /// <summary>Sends a new job, and expects an answer in time.</summary>
-    public void Ask(string recipient, string key) => Jobs.Recorder.Callers.Ask($"{recipient} {key}", this[recipient], Jobs.Open(key));
+    public void Ask(string recipient, string key) =>
+        Jobs.Recorder.Callers.Ask($"{recipient} {key}", this[recipient], Jobs.Open(key));
 
     private sealed class Caller : UntypedActor
     {

@@ -18,7 +18,9 @@ internal sealed class CellRunner(Workers workers, Table? table, KnownCell[] know
     /// <summary>Whether Akka alone, with other seeds, takes the place of ActorUdp.</summary>
     public bool IsCalibration { get; init; }
 
-    /// <summary>Whether Akka alone needn't run for a cell that has its committed figures. A seed always gives the same ones.</summary>
+    /// <summary>
+    /// Whether Akka alone needn't run for a cell that has its committed figures. A seed always gives the same ones.
+    /// </summary>
     public bool TrustsTable { get; init; }
 
     public async Task<CellResult> JudgeAsync(Cell cell, int firstSeed, int fewestSeeds)
@@ -57,7 +59,9 @@ internal sealed class CellRunner(Workers workers, Table? table, KnownCell[] know
         Run AkkasRun(int seed) => new(cell.WithoutChoices, seed, IsAkkaAlone: true);
     }
 
-    /// <returns>Null if the figures differ from the committed ones, if a seed stands out, or if the committed ones don't pass.</returns>
+    /// <returns>
+    /// Null if the figures differ from the committed ones, if a seed stands out, or if the committed ones don't pass.
+    /// </returns>
     private CellResult? AsCommitted(Cell cell, int firstSeed, List<Figures> ours)
     {
         if (table?.Find(cell) is not { } committed)

@@ -31,12 +31,15 @@ internal sealed class Comparison(IReadOnlyList<Figures> ours, IReadOnlyList<Figu
     /// <summary>The seed, from 0, that shows an outcome best.</summary>
     public int WorstRun(Outcome outcome) => ours.Index().MaxBy(run => run.Item[outcome]).Index;
 
-    public bool IsBetter => Outcomes.All.Any(outcome => !outcome.IsTime() && Tolerance.IsExceeded(outcome, Akka[outcome], Ours[outcome]));
+    public bool IsBetter =>
+        Outcomes.All.Any(outcome => !outcome.IsTime() && Tolerance.IsExceeded(outcome, Akka[outcome], Ours[outcome]));
 
     /// <summary>Whether neither side is worse than the other.</summary>
     public bool AreAlike => !AgainstAkka().Any() && !new Comparison(akka, ours).AgainstAkka().Any();
 
-    /// <summary>Whether all seeds agree, in each outcome, on which side is better. The answer is the same if the sides swap.</summary>
+    /// <summary>
+    /// Whether all seeds agree, in each outcome, on which side is better. The answer is the same if the sides swap.
+    /// </summary>
     public bool IsClear => Outcomes.All
         .Where(outcome => !outcome.IsTime())
         .All(outcome => ours.Zip(akka, (one, other) => Lead(outcome, one, other)).Distinct().Count() == 1);
@@ -44,7 +47,8 @@ internal sealed class Comparison(IReadOnlyList<Figures> ours, IReadOnlyList<Figu
     public static Figures Summarize(IReadOnlyList<Figures> runs) => Figures.Of(
         outcome => outcome.IsStrict() ? runs.Max(run => run[outcome]) : Median.Of(runs.Select(run => run[outcome])));
 
-    public IEnumerable<Fault> AgainstAkka() => Outcomes.All.Where(IsWorse).Select(outcome => new Fault(outcome, IsAgainstAkka: true));
+    public IEnumerable<Fault> AgainstAkka() =>
+        Outcomes.All.Where(IsWorse).Select(outcome => new Fault(outcome, IsAgainstAkka: true));
 
     /// <param name="committed">What the table has for the same cell.</param>
     public IEnumerable<Fault> AgainstTable(Figures committed) =>
@@ -90,7 +94,8 @@ internal sealed class Comparison(IReadOnlyList<Figures> ours, IReadOnlyList<Figu
         // Akka alone has such runs too, but far fewer: at least four of nine.
         return 9 * (CountAbove(ours, Akka[outcome]) - CountAbove(akka, Akka[outcome])) >= 4 * Seeds;
 
-        int CountAbove(IEnumerable<Figures> runs, double limit) => runs.Count(run => Tolerance.IsExceeded(outcome, run[outcome], limit));
+        int CountAbove(IEnumerable<Figures> runs, double limit) =>
+            runs.Count(run => Tolerance.IsExceeded(outcome, run[outcome], limit));
     }
 
     /// <summary>

@@ -8,7 +8,9 @@ namespace ActorUdp.Judge.Results;
 /// further events and circumstances.
 /// </summary>
 /// <param name="Pattern">Names the cells, or a <see cref="Column"/>.</param>
-/// <param name="Factors">The limit of each worse outcome, as a multiple of Akka's figure plus one. It also applies to the worst runs.</param>
+/// <param name="Factors">
+/// The limit of each worse outcome, as a multiple of Akka's figure plus one. It also applies to the worst runs.
+/// </param>
 /// <param name="Reason">Why it is worse.</param>
 internal sealed record KnownCell(string Pattern, Dictionary<Outcome, double> Factors, string Reason)
 {
@@ -24,8 +26,11 @@ internal sealed record KnownCell(string Pattern, Dictionary<Outcome, double> Fac
         Dictionary<Outcome, double> factors = [];
         foreach (var parts in words[1..].Select(word => word.Split('*')))
         {
-            if (parts.Length != 2 || !double.TryParse(parts[1], CultureInfo.InvariantCulture, out var factor) || !double.IsFinite(factor))
+            if (parts.Length != 2 || !double.TryParse(parts[1], CultureInfo.InvariantCulture, out var factor)
+                || !double.IsFinite(factor))
+            {
                 throw invalid;
+            }
             factors[Outcomes.Parse(parts[0])] = factor;
         }
         return new(words[0], factors, reason.Trim());

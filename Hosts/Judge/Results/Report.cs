@@ -37,7 +37,10 @@ internal sealed class Report(CellRunner runner, KnownCell[] known, int jobs)
             var sorted = SortedFaults.Of(column.Faults, column.Medians, known.Where(line => line.Pattern == column.Name));
             _columns.Add(sorted);
             foreach (var fault in column.Faults)
-                Console.WriteLine($"{(sorted.Faults.Contains(fault) ? '!' : 'k')} {column.Name,-30} {column.Describe(fault.Outcome)}");
+            {
+                Console.WriteLine(
+                    $"{(sorted.Faults.Contains(fault) ? '!' : 'k')} {column.Name,-30} {column.Describe(fault.Outcome)}");
+            }
         }
     }
 
@@ -67,8 +70,9 @@ internal sealed class Report(CellRunner runner, KnownCell[] known, int jobs)
         if (worseColumns > 0)
             Console.WriteLine($"{worseColumns} of {_columns.Count} columns are worse (!).");
         var worse = Count('!');
-        Console.WriteLine($"{_results.Count} cells in {Human.Duration(_watch.Elapsed)}: {Count('+')} better (+), {Count('=')} the same (=), "
-            + $"{Count('k')} known (k), {worse} worse (!){(_errors > 0 ? $"; {_errors} more didn't finish" : "")}.");
+        Console.WriteLine(
+            $"{_results.Count} cells in {Human.Duration(_watch.Elapsed)}: {Count('+')} better (+), {Count('=')} the same (=), "
+                + $"{Count('k')} known (k), {worse} worse (!){(_errors > 0 ? $"; {_errors} more didn't finish" : "")}.");
         return worse + worseColumns + _errors == 0 ? ExitCode.Success : ExitCode.Failure;
 
         int Count(char sign) => _results.Count(result => result.Sign == sign);
@@ -76,9 +80,11 @@ internal sealed class Report(CellRunner runner, KnownCell[] known, int jobs)
 
     private void PrintGrid()
     {
-        var signs = _results.DistinctBy(result => result.Cell.Name).ToDictionary(result => result.Cell.Name, result => result.Sign);
+        var signs =
+            _results.DistinctBy(result => result.Cell.Name).ToDictionary(result => result.Cell.Name, result => result.Sign);
         var columns = Array.FindAll(Event.All, happening => happening.IsColumn);
-        var rows = Application.All.Where(application => columns.All(column => signs.ContainsKey(NameOf(application, column)))).ToList();
+        var rows =
+            Application.All.Where(application => columns.All(column => signs.ContainsKey(NameOf(application, column)))).ToList();
         if (rows is [])
             return;
         Console.WriteLine();

@@ -19,7 +19,9 @@ internal static class Files
     public static KnownCell[] Known() => [.. LinesOf("known.txt").Select(KnownCell.Parse)];
 }
 
-/// <summary>The figures of some cells, as they were committed. A line has the outcomes that aren't 0, as ActorUdp/Akka alone.</summary>
+/// <summary>
+/// The figures of some cells, as they were committed. A line has the outcomes that aren't 0, as ActorUdp/Akka alone.
+/// </summary>
 /// <param name="choice">The setting that all its cells have; null: the table of the defaults.</param>
 internal sealed partial class Table(Circumstance? choice)
 {

@@ -7,7 +7,9 @@ using ActorUdp.Judge.Runs;
 
 namespace ActorUdp.Judge.Results;
 
-/// <summary>Processes that each perform one run at a time. In one process, runs would disturb each other's order. Thread-safe.</summary>
+/// <summary>
+/// Processes that each perform one run at a time. In one process, runs would disturb each other's order. Thread-safe.
+/// </summary>
 internal sealed class Workers : IDisposable
 {
     public const string Argument = "--worker";
@@ -25,8 +27,12 @@ internal sealed class Workers : IDisposable
     {
         for (var i = 0; i < count; i++)
             _idle.Writer.TryWrite(null);
-        foreach (var parts in reusesAkka && File.Exists(_keptPath) ? File.ReadLines(_keptPath).Select(line => line.Split(' ')) : [])
+        foreach (var parts in reusesAkka && File.Exists(_keptPath)
+            ? File.ReadLines(_keptPath).Select(line => line.Split(' '))
+            : [])
+        {
             _kept[parts[0]] = new(JsonSerializer.Deserialize<double[]>(parts[1])!);
+        }
     }
 
     /// <summary>The program of such a process.</summary>
@@ -48,7 +54,8 @@ internal sealed class Workers : IDisposable
         var worker = await _idle.Reader.ReadAsync() ?? NodeProcess.Start("the judge", NodeProcess.ProgramOf<Workers>(Argument));
         try
         {
-            var answer = await worker.AskAsync("run", _limit, default, ("cell", run.Cell.Name), ("seed", run.Seed), ("akka", run.IsAkkaAlone));
+            var answer = await worker.AskAsync(
+                "run", _limit, default, ("cell", run.Cell.Name), ("seed", run.Seed), ("akka", run.IsAkkaAlone));
             if (run.IsAkkaAlone)
                 Keep($"{key} {answer["figures"]!.ToJsonString()}");
             return new(answer["figures"].Deserialize<double[]>()!);
@@ -57,7 +64,8 @@ internal sealed class Workers : IDisposable
         {
             worker.Dispose();
             worker = null;
-            throw new NodeProcessException($"{run.Cell}, seed {run.Seed}, {(run.IsAkkaAlone ? "Akka alone" : "ActorUdp")}: {e.Message}");
+            throw new NodeProcessException(
+                $"{run.Cell}, seed {run.Seed}, {(run.IsAkkaAlone ? "Akka alone" : "ActorUdp")}: {e.Message}");
         }
         finally
         {

@@ -1,6 +1,8 @@
 namespace ActorUdp.Judge.Runs;
 
-/// <summary>An idle singleton, and an idle entity in each shard of the application. Their callers show the harm to others.</summary>
+/// <summary>
+/// An idle singleton, and an idle entity in each shard of the application. Their callers show the harm to others.
+/// </summary>
 internal static class Bystanders
 {
     private const string Name = "idle";

@@ -2,7 +2,9 @@ using ActorUdp.Judge.Events;
 
 namespace ActorUdp.Judge.Runs;
 
-/// <summary>An application, and what happens to it. Its name is APPLICATION/EVENT, with further events and circumstances.</summary>
+/// <summary>
+/// An application, and what happens to it. Its name is APPLICATION/EVENT, with further events and circumstances.
+/// </summary>
 /// <example><c>accounts/rebalance,crash+tcp+far</c></example>
 internal sealed class Cell(Application application, Event[] events, Circumstance[] circumstances)
 {
@@ -24,7 +26,9 @@ internal sealed class Cell(Application application, Event[] events, Circumstance
 
     public bool HasService => circumstances.Any(one => one.NeedsService);
 
-    /// <summary>The seed of its first run in a table. Each application has its own, so that a chance doesn't fill a column.</summary>
+    /// <summary>
+    /// The seed of its first run in a table. Each application has its own, so that a chance doesn't fill a column.
+    /// </summary>
     public int FirstSeed => 1 + (20 * (int)((uint)Akka.Util.MurmurHash.StringHash(application.Name) % 1_000));
 
     public Cell WithoutChoices => new(application, events, [.. circumstances.Except(Circumstance.Choices)]);

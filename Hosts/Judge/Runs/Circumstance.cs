@@ -52,7 +52,9 @@ internal sealed record Circumstance(string Name, string Settings = "", bool MayL
     /// <summary>A leaving node waits for backlogs.</summary>
     public static Circumstance Waiting { get; } = new("waiting", "actor-udp.lossless-hand-off = on");
 
-    /// <summary>Settings that help some applications and hurt others. Each is off by default, and has a table of its own.</summary>
+    /// <summary>
+    /// Settings that help some applications and hurt others. Each is off by default, and has a table of its own.
+    /// </summary>
     public static Circumstance[] Choices { get; } =
     [
         new("failover", "actor-udp.fast-failover = on"),

@@ -35,8 +35,10 @@ internal sealed class Observer(SimulatedNetwork network, Recorder recorder, Acti
     {
         foreach (var node in _all.Where(node => !node.IsRunning && !_ending.Contains(node)))
             CountOnce(Outcome.Downed, $"{node.Name} has ended by itself");
-        var members = _all.FindAll(node => node.IsRunning && node.HasCluster && Cluster.Get(node.System).SelfMember.Status == MemberStatus.Up);
-        var views = members.ConvertAll(node => Cluster.Get(node.System).State.Members.Select(member => member.UniqueAddress).ToHashSet());
+        var members = _all.FindAll(
+            node => node.IsRunning && node.HasCluster && Cluster.Get(node.System).SelfMember.Status == MemberStatus.Up);
+        var views = members.ConvertAll(
+            node => Cluster.Get(node.System).State.Members.Select(member => member.UniqueAddress).ToHashSet());
         if (views.Exists(one => views.Exists(other => !one.Overlaps(other))))
             CountOnce(Outcome.SecondCluster, "two nodes have no member in common");
         foreach (var node in members.Where(node => !node.IsAkkaAlone && !_ending.Contains(node)))
@@ -49,7 +51,8 @@ internal sealed class Observer(SimulatedNetwork network, Recorder recorder, Acti
 
     private void CheckHealth(SimulatedNode node)
     {
-        var health = new UdpHealthCheck().CheckHealthAsync(new AkkaHealthCheckContext(node.System) { Registration = _check }).Result;
+        var health =
+            new UdpHealthCheck().CheckHealthAsync(new AkkaHealthCheckContext(node.System) { Registration = _check }).Result;
         if (health.Status == HealthStatus.Healthy)
             return;
         var text = $"{node.Name} is {health.Status}: {health.Description}";
@@ -69,17 +72,24 @@ internal sealed class Observer(SimulatedNetwork network, Recorder recorder, Acti
         if (!node.IsRunning)
             return;
         var text = $"{line.Message}";
-        log?.Invoke(FormattableString.Invariant($"{network.Elapsed.TotalSeconds,8:0.000} s  {node.Name} {line.LogLevel()} {text}"));
+        log?.Invoke(
+            FormattableString.Invariant($"{network.Elapsed.TotalSeconds,8:0.000} s  {node.Name} {line.LogLevel()} {text}"));
         if (line is not (Warning or Error))
             return;
 
         // Each proxy of Akka says this when it starts.
         if (line is Warning && !text.StartsWith("ClusterSingletonProxy failed to find", StringComparison.Ordinal))
-            network.Story.Add($"{node.Name} warns: {text}", "warnings", subject: $"{node.Name} {(line.Message as LogMessage)?.Format ?? text}");
+        {
+            network.Story.Add(
+                $"{node.Name} warns: {text}", "warnings", subject: $"{node.Name} {(line.Message as LogMessage)?.Format ?? text}");
+        }
         if (IsCalm)
             OnFalse($"{node.Name} warns, although nothing is wrong");
-        foreach (var other in Survivors().Where(other => text.Contains($"{AddressOf(other)} has ended", StringComparison.Ordinal)))
+        foreach (var other in Survivors().Where(other =>
+            text.Contains($"{AddressOf(other)} has ended", StringComparison.Ordinal)))
+        {
             OnFalse($"the log of {node.Name} says that {other.Name} has ended");
+        }
     }
 
     /// <summary>The nodes at whose address no process has ended, or is ending.</summary>

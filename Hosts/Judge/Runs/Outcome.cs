@@ -79,7 +79,8 @@ internal static class Outcomes
 
     /// <summary>Whether a single case is a fault, if Akka alone has none.</summary>
     public static bool IsStrict(this Outcome outcome) =>
-        outcome is Outcome.Repeated or Outcome.Overtaken or Outcome.Twice or Outcome.Downed or Outcome.SecondCluster or Outcome.WrongColor;
+        outcome is Outcome.Repeated or Outcome.Overtaken or Outcome.Twice
+            or Outcome.Downed or Outcome.SecondCluster or Outcome.WrongColor;
 
     public static string Format(double value) => value.ToString("0.#", CultureInfo.InvariantCulture);
 }
@@ -89,5 +90,6 @@ internal sealed record Figures(double[] Values)
 {
     public double this[Outcome outcome] => Values[(int)outcome];
 
-    public static Figures Of(Func<Outcome, double> value) => new([.. Outcomes.All.Select(outcome => Math.Round(value(outcome), 1))]);
+    public static Figures Of(Func<Outcome, double> value) =>
+        new([.. Outcomes.All.Select(outcome => Math.Round(value(outcome), 1))]);
 }

@@ -23,7 +23,8 @@ internal sealed class ProblemCheck(SimulatedNetwork network, Recorder recorder)
         var hasFailed = recorder[Outcome.Timeouts] > _timeouts;
         var areCallersSeen = !nodes[true].Any(node => node.Name == RunningCluster.FrontName || !node.HasCluster);
         _timeouts = recorder[Outcome.Timeouts];
-        if (hasFailed && areCallersSeen && !_hasMissed && !problems.Exists(one => one.Problem.Kind == NodeProblemKind.RequestsUnanswered))
+        if (hasFailed && areCallersSeen && !_hasMissed
+            && !problems.Exists(one => one.Problem.Kind == NodeProblemKind.RequestsUnanswered))
         {
             _hasMissed = true;
             recorder.Count(Outcome.WrongColor, "requests time out, and no node shows that");

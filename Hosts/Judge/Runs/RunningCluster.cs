@@ -150,7 +150,8 @@ internal sealed class RunningCluster(Run run, SimulatedNetwork network, Recorder
     {
         SimulatedNode[] nodes = [.. names.Select(name => network[name]).Where(node => node.IsRunning)];
         Array.ForEach(nodes, _observer.ExpectEnd);
-        var shutdown = await TestKit.Outcomes.Shutdown.OfAsync(network, nodes, (hasEnded, limit) => Until(hasEnded, limit.TotalSeconds));
+        var shutdown = await TestKit.Outcomes.Shutdown.OfAsync(
+            network, nodes, (hasEnded, limit) => Until(hasEnded, limit.TotalSeconds));
         recorder.Measure(Outcome.Ending, shutdown.Time.TotalSeconds);
         network.Story.Add($"the shutdown of {string.Join(" and ", names)} is over");
         foreach (var node in shutdown.Killed)

@@ -27,7 +27,9 @@ internal sealed class ServiceCallers(Cell cell, Node node, ICanTell? gateway = n
         if (IsOnFront && cell.Has(Circumstance.Gateway))
             node.System.ActorOf(Props.Create<Gateway>(node), GatewayName);
 
-        var outbox = IsOnFront && cell.Has(Circumstance.Redelivery) ? node.System.ActorOf(Props.Create<Outbox>(this, node)) : null;
+        var outbox = IsOnFront && cell.Has(Circumstance.Redelivery)
+            ? node.System.ActorOf(Props.Create<Outbox>(this, node))
+            : null;
         node.Every(IntervalOf(Service.Entities), _ =>
         {
             for (var shard = 0; shard < Node.Shards; shard++)
@@ -67,7 +69,10 @@ internal sealed class ServiceCallers(Cell cell, Node node, ICanTell? gateway = n
     private void Ask(string key, Action<bool> ended)
     {
         if (Recorder.IsOpen)
-            Recorder.Callers.Ask($"service {key}, called by {_name}", gateway ?? Service.EntranceOf(node, key), NewJob(key), ended);
+        {
+            Recorder.Callers.Ask(
+                $"service {key}, called by {_name}", gateway ?? Service.EntranceOf(node, key), NewJob(key), ended);
+        }
     }
 
     private Job NewJob(string key, bool isRedelivered = false)

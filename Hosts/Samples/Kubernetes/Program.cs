@@ -6,7 +6,8 @@ using Akka.Remote.Hosting;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddHealthChecks();
-builder.Logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None); // Otherwise, each probe that fails writes a line.
+// Otherwise, each probe that fails writes a line.
+builder.Logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None);
 builder.Services.AddAkka("shop", akka => akka
     .ConfigureLoggers(log => log.AddLoggerFactory())
     .WithRemoting(builder.Configuration.GetSection("Akka:Remote").Get<RemoteOptions>()!)

@@ -12,8 +12,8 @@ public sealed record PlaceOrder(string Customer, int Number);
 public sealed record OrderConfirmed(int Number);
 
 /// <summary>
-/// A customer. Akka starts the actor with the first message to it, on one of the nodes. If that node stops, the next message starts
-/// it on another one.
+/// A customer. Akka starts the actor with the first message to it, on one of the nodes. If that node stops, the next message
+/// starts it on another one.
 /// </summary>
 public sealed class Customer : ReceiveActor
 {

@@ -60,7 +60,9 @@ internal static class BenchCommand
             "--interval", "The time between pings. A round trip begins when the ping is due. "
                 + "Default: each ping follows the answer to the previous one.");
         return Comparison(
-            "latency", "Measures round trips between actors, as percentiles without coordinated omission.", PingDriver.MinimumSize,
+            "latency",
+            "Measures round trips between actors, as percentiles without coordinated omission.",
+            PingDriver.MinimumSize,
             new BenchOptions { Kind = BenchKind.Latency }, interval, PingDispatcher());
     }
 
@@ -76,7 +78,8 @@ internal static class BenchCommand
         };
         var interval = Verb.Duration("--interval", "The time between pings. Default: 10ms.");
         var pingSize = Verb.Number(
-            "--ping-size", $"The size of a ping in bytes. Default: {defaults.PingSize}.", "BYTES", PingDriver.MinimumSize, 1 << 20);
+            "--ping-size", $"The size of a ping in bytes. Default: {defaults.PingSize}.",
+            "BYTES", PingDriver.MinimumSize, 1 << 20);
         var window = Verb.Number(
             "--window", "The maximum number of large messages on their way. Default: 4.", "N", 1, MaximumWindow);
         return Comparison(
@@ -114,10 +117,12 @@ internal static class BenchCommand
         "WHERE", "transport", "default");
 
     /// <summary>A verb that compares ActorUdp with any of several transports.</summary>
-    private static BenchVerb Comparison(string name, string description, int minimumSize, BenchOptions defaults, params Option[] own)
+    private static BenchVerb Comparison(
+        string name, string description, int minimumSize, BenchOptions defaults, params Option[] own)
     {
         var rivals = ListOption.Create(
-            "--vs", "The transports to compare with", defaults.Rivals is [var rival] ? SubjectNames.NameOf(rival) : "none", "RIVALS",
+            "--vs", "The transports to compare with",
+            defaults.Rivals is [var rival] ? SubjectNames.NameOf(rival) : "none", "RIVALS",
             SubjectNames.RivalsIn(defaults.Kind), SubjectNames.NameOf, canBeNone: true);
         var managed = new Option<bool>("--managed")
         {
@@ -127,7 +132,8 @@ internal static class BenchCommand
         var verb = new BenchVerb(name, description, defaults, "--runs", "--seconds", "--warm-up", "--config", "--set", "--tls")
         {
             rivals,
-            Verb.Number("--size", $"The size of a message in bytes. Default: {defaults.Size}.", "BYTES", minimumSize, MaximumSize),
+            Verb.Number(
+                "--size", $"The size of a message in bytes. Default: {defaults.Size}.", "BYTES", minimumSize, MaximumSize),
             MessageContent.Compression(),
             MessageContent.Option("zeros"),
             managed,
@@ -164,7 +170,8 @@ internal static class BenchCommand
         return new BenchVerb(
             "peers", "Measures what idle peers cost. One node connects to another one under many names; each name is a peer.",
             defaults, "--config", "--set", "--tls") { count, messages, seconds }.Reports((session, _) => PeersBench.RunAsync(
-                session.Options, session.Parsed.GetValue(count) ?? 1_000, session.Parsed.GetValue(messages) ?? 1, session.Cancelled));
+                session.Options, session.Parsed.GetValue(count) ?? 1_000,
+                session.Parsed.GetValue(messages) ?? 1, session.Cancelled));
     }
 
     private static BenchVerb Connected()
@@ -172,10 +179,13 @@ internal static class BenchCommand
         var count = Verb.Number("--count", "The number of datagrams in each run. Default: 1000000.", "N", 10, 100_000_000);
         var size = Verb.Number("--size", "The size of a datagram in bytes. Default: 100.", "BYTES", 1, 1_400);
         return new BenchVerb(
-            "connected", "Compares connected with unconnected UDP sockets: for single datagrams, for batches of them, and for ActorUdp.",
+            "connected",
+            "Compares connected with unconnected UDP sockets: for single datagrams, for batches of them, and for ActorUdp.",
             new BenchOptions { Kind = BenchKind.Throughput }, "--runs", "--seconds", "--config", "--set", "--tls") { count, size }
             .Reports((session, progress) => BenchRun.RunAsync(
-                run => ConnectedBench.RunAsync(run, session.Options, session.Parsed.GetValue(count) ?? 1_000_000), progress, session.Cancelled));
+                run => ConnectedBench.RunAsync(run, session.Options, session.Parsed.GetValue(count) ?? 1_000_000),
+                progress,
+                session.Cancelled));
     }
 
     private static BenchVerb Flood()
@@ -192,7 +202,9 @@ internal static class BenchCommand
         };
         var rate = Verb.Number("--rate", "The number of handshakes that begin per second. Default: 500.", "N", 1, 100_000);
         return new BenchVerb(
-            "flood", "Measures round trips between two nodes with TLS: undisturbed, and while one of them receives many handshakes that fail.",
+            "flood",
+            "Measures round trips between two nodes with TLS: undisturbed, and while one of them receives many "
+                + "handshakes that fail.",
             defaults, "--runs", "--seconds", "--warm-up", "--config", "--set") { rate }.Reports(async (session, progress) =>
         {
             using var certificates = new RunCertificates();
@@ -206,7 +218,8 @@ internal static class BenchCommand
     {
         var defaults = new BenchOptions { Kind = BenchKind.Region, Runs = 5, Rivals = [Subject.Akka] };
         var rivals = ListOption.Create(
-            "--vs", "The transport to compare with, or none", SubjectNames.NameOf(Subject.Akka), "RIVAL", defaults.Rivals, SubjectNames.NameOf,
+            "--vs", "The transport to compare with, or none",
+            SubjectNames.NameOf(Subject.Akka), "RIVAL", defaults.Rivals, SubjectNames.NameOf,
             canBeNone: true);
         var onlyLosses = new Option<bool>("--losses") { Description = "Only counts the lost messages." };
         return new BenchVerb(
@@ -216,7 +229,9 @@ internal static class BenchCommand
             defaults, "--runs", "--set") { rivals, onlyLosses }.Runs(async session =>
         {
             var times = new FailoverBench(session.Options, session.Cancelled);
-            var json = session.Parsed.GetValue(onlyLosses) ? [] : (await session.MeasureAsync(times.Runs, times.RunAsync)).ToJson();
+            var json = session.Parsed.GetValue(onlyLosses)
+                ? []
+                : (await session.MeasureAsync(times.Runs, times.RunAsync)).ToJson();
             var losses = new LossBench(session.Options, session.Cancelled);
             json["losses"] = (await session.MeasureAsync(losses.Runs, losses.RunAsync)).ToJson()["losses"]!.DeepClone();
             return json;
@@ -227,24 +242,34 @@ internal static class BenchCommand
     {
         const int MaximumMebibytes = 1 << 20;
         var size = Verb.Number("--size", "The size of the file in MiB. Default: 1024.", "MIB", 1, MaximumMebibytes);
-        var files = Verb.Number("--files", "The number of files of 100 KB in the snapshot. Default: 10 for each MiB of --size, at most 10,000.", "N", 1, 250_000);
+        var files = Verb.Number(
+            "--files", "The number of files of 100 KB in the snapshot. Default: 10 for each MiB of --size, at most 10,000.",
+            "N", 1, 250_000);
         var rate = Verb.Number("--rate", "The maximum rate of streams in MB/s. Default: no limit.", "MB", 1, MaximumMebibytes);
         var replicas = new Option<bool>("--replicas")
         {
             Description = "Measures the round trips during a copy between replicas of a consensus engine.",
         };
-        var defaults = new BenchOptions { Kind = BenchKind.Latency, Interval = TimeSpan.FromMilliseconds(1), Time = TimeSpan.FromSeconds(5) };
+        var defaults = new BenchOptions
+        {
+            Kind = BenchKind.Latency,
+            Interval = TimeSpan.FromMilliseconds(1),
+            Time = TimeSpan.FromSeconds(5),
+        };
         return new BenchVerb(
-            "stream", "Compares a stream with a TCP connection. Both copy a large file and many small ones between two processes, calculate their SHA-256, and flush them to the disk.",
-            defaults, "--runs", "--set", "--tls") { size, files, rate, replicas }.Reports((session, progress) => StreamBench.RunAsync(
-                session.Options with
-                {
-                    Kind = session.Parsed.GetValue(replicas) ? BenchKind.Replicas : defaults.Kind,
-                    Size = defaults.Size,
-                },
-                session.Parsed.GetValue(size) ?? 1024,
-                session.Parsed.GetValue(files) ?? Math.Min(10_000, 10 * (session.Parsed.GetValue(size) ?? 1024)),
-                (session.Parsed.GetValue(rate) ?? 0) * 1_000_000L,
-                progress, session.Cancelled));
+            "stream",
+            "Compares a stream with a TCP connection. Both copy a large file and many small ones between two processes, "
+                + "calculate their SHA-256, and flush them to the disk.",
+            defaults, "--runs", "--set", "--tls") { size, files, rate, replicas }.Reports(
+                (session, progress) => StreamBench.RunAsync(
+                    session.Options with
+                    {
+                        Kind = session.Parsed.GetValue(replicas) ? BenchKind.Replicas : defaults.Kind,
+                        Size = defaults.Size,
+                    },
+                    session.Parsed.GetValue(size) ?? 1024,
+                    session.Parsed.GetValue(files) ?? Math.Min(10_000, 10 * (session.Parsed.GetValue(size) ?? 1024)),
+                    (session.Parsed.GetValue(rate) ?? 0) * 1_000_000L,
+                    progress, session.Cancelled));
     }
 }

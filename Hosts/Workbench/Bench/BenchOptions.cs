@@ -188,7 +188,8 @@ internal sealed record BenchOptions
     /// <summary>Creates a byte array that isn't the last message of a run.</summary>
     public byte[] CreateMessage() => [Bench.Subjects.ArrivalTally.More, .. MessageContent.Create(Content, Size).AsSpan(1)];
 
-    public MessageFormat GetFormat() => Format is null or MessageFormat.BytesName ? MessageFormat.Bytes(Size) : MessageFormat.Of(Format);
+    public MessageFormat GetFormat() =>
+        Format is null or MessageFormat.BytesName ? MessageFormat.Bytes(Size) : MessageFormat.Of(Format);
 
     /// <summary>Lets ActorUdp encrypt with the secret in a file.</summary>
     public BenchOptions WithSecret(string file) =>

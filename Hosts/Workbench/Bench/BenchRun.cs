@@ -40,7 +40,8 @@ internal sealed class BenchRun(IWorkProgress progress, CancellationToken cancell
     /// <param name="transports">The transports. All have the same number and length of runs.</param>
     /// <param name="waitsForCompiler">Whether the warm-up begins with <see cref="Compilation"/>.</param>
     /// <exception cref="CommandException">A transport failed.</exception>
-    public async Task<IReadOnlyList<SubjectFigures>> MeasureAsync(IReadOnlyList<BenchOptions> transports, bool waitsForCompiler = false)
+    public async Task<IReadOnlyList<SubjectFigures>> MeasureAsync(
+        IReadOnlyList<BenchOptions> transports, bool waitsForCompiler = false)
     {
         var pairs = await ConnectAsync(transports);
         if (waitsForCompiler)
@@ -105,14 +106,15 @@ internal sealed class BenchRun(IWorkProgress progress, CancellationToken cancell
     }
 
     /// <summary>Sends a command of <see cref="BenchNode"/> to a process of the first transport.</summary>
-    public Task<JsonObject> AskAnyAsync(string command) => _pairs.Values.Select(pair => pair.AskAsync(pair.Sender, command)).First();
+    public Task<JsonObject> AskAnyAsync(string command) =>
+        _pairs.Values.Select(pair => pair.AskAsync(pair.Sender, command)).First();
 
     /// <summary>Counts a run for the progress.</summary>
     public void EndRun() => progress.Report(++_finished);
 
     /// <summary>
-    /// Gives the next measurement new processes. What a process has done before changes its speed by several percent for good, and
-    /// taking turns doesn't even that out.
+    /// Gives the next measurement new processes. What a process has done before changes its speed by several percent for good,
+    /// and taking turns doesn't even that out.
     /// </summary>
     public ValueTask RenewAsync() => KeepsProcesses ? default : DisposeAsync();
 

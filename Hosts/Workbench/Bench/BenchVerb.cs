@@ -86,7 +86,8 @@ internal sealed class BenchVerb : Command
     {
         "--runs" => Verb.Number(name, $"The number of runs of each measurement. Default: {_defaults.Runs}.", "N", 1, MaximumRuns),
         "--seconds" => Verb.Duration(name, $"The length of each run. Default: {_defaults.Time.TotalSeconds}s."),
-        "--warm-up" => Verb.Duration(name, $"The time before each run in which nothing is measured. Default: {_defaults.WarmUp.TotalSeconds}s."),
+        "--warm-up" => Verb.Duration(
+            name, $"The time before each run in which nothing is measured. Default: {_defaults.WarmUp.TotalSeconds}s."),
         "--config" => Verb.Config(),
         "--set" => new Option<string>(name)
         {
@@ -99,7 +100,9 @@ internal sealed class BenchVerb : Command
 
     /// <summary>Returns the value of an option; the default of its type if this verb doesn't have the option.</summary>
     private T? Read<T>(ParseResult parsed, string name) =>
-        Options.OfType<Option<T>>().FirstOrDefault(option => option.Name == name) is { } option ? parsed.GetValue(option) : default;
+        Options.OfType<Option<T>>().FirstOrDefault(option => option.Name == name) is { } option
+            ? parsed.GetValue(option)
+            : default;
 
     private BenchOptions Read(ParseResult parsed)
     {
@@ -118,7 +121,9 @@ internal sealed class BenchVerb : Command
             InBatches = path == "batches" || Read<bool>(parsed, "--batches"),
             Window = Read<int?>(parsed, "--window") ?? 0,
             Interval = Read<TimeSpan?>(parsed, "--interval") ?? _defaults.Interval,
-            PingDispatcher = Read<string>(parsed, "--dispatcher") == "default" ? Dispatchers.DefaultDispatcherId : UdpTransport.Dispatcher,
+            PingDispatcher = Read<string>(parsed, "--dispatcher") == "default"
+                ? Dispatchers.DefaultDispatcherId
+                : UdpTransport.Dispatcher,
             Runs = Read<int?>(parsed, "--runs") ?? _defaults.Runs,
             Time = Read<TimeSpan?>(parsed, "--seconds") ?? _defaults.Time,
             WarmUp = Read<TimeSpan?>(parsed, "--warm-up") ?? _defaults.WarmUp,

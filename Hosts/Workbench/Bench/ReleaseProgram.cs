@@ -6,7 +6,9 @@ using ActorUdp.Harness;
 
 namespace ActorUdp.Workbench.Bench;
 
-/// <summary>A copy of this program with the product's assemblies of a release. So both versions are measured by the same code.</summary>
+/// <summary>
+/// A copy of this program with the product's assemblies of a release. So both versions are measured by the same code.
+/// </summary>
 internal static class ReleaseProgram
 {
     /// <summary>Stands for this version. A comparison with it shows how exact the bench is.</summary>
@@ -29,7 +31,9 @@ internal static class ReleaseProgram
 
     /// <summary>Lets the copy load assemblies whose version is lower than the one that it was compiled with.</summary>
     public static void AllowEarlierAssemblies() => AssemblyLoadContext.Default.Resolving += (context, name) =>
-        Path.Combine(AppContext.BaseDirectory, $"{name.Name}.dll") is var file && File.Exists(file) ? context.LoadFromAssemblyPath(file) : null;
+        Path.Combine(AppContext.BaseDirectory, $"{name.Name}.dll") is var file && File.Exists(file)
+            ? context.LoadFromAssemblyPath(file)
+            : null;
 
     /// <summary>Builds the release if that hasn't been done, and creates the copy.</summary>
     /// <param name="version">A release, <see cref="This"/>, or the path of this program in another clone of this version.</param>
@@ -44,10 +48,11 @@ internal static class ReleaseProgram
         try
         {
             var release = Release.All.FirstOrDefault(release => release.Version == version) ?? throw new CommandException(
-                $"invalid value '{version}' for --vs-release; write one of {string.Join(", ", Release.All.Select(r => r.Version))}, "
-                + $"or '{This}' for this version",
+                $"invalid value '{version}' for --vs-release; "
+                + $"write one of {string.Join(", ", Release.All.Select(r => r.Version))}, or '{This}' for this version",
                 ExitCode.Usage);
-            await release.BuildAsync(() => Output.Note($"building release {version}; this takes a minute or two, once …"), cancelled);
+            await release.BuildAsync(
+                () => Output.Note($"building release {version}; this takes a minute or two, once …"), cancelled);
 
             // Specs/precompile knows the program by the name of its folder.
             var artifacts = Path.Combine(Repository.Folder, "artifacts");

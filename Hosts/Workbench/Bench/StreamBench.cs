@@ -8,8 +8,8 @@ using ActorUdp.Workbench.Bench.Subjects;
 namespace ActorUdp.Workbench.Bench;
 
 /// <summary>
-/// Copies a file between two processes with a stream, and over TCP (<see cref="Tcp.TcpCopy"/>), in turn. Then it does the same with a
-/// snapshot of many files, and measures round trips of small messages beside a stream.
+/// Copies a file between two processes with a stream, and over TCP (<see cref="Tcp.TcpCopy"/>), in turn. Then it does the same
+/// with a snapshot of many files, and measures round trips of small messages beside a stream.
 /// </summary>
 internal static class StreamBench
 {
@@ -50,8 +50,8 @@ internal static class StreamBench
                 await CopyAsync(udp, source, bytes);
             (var pingBesideStream, var betweenReplicas) = ((await pinging).Corrected, options.Kind == BenchKind.Replicas);
             return new ColumnsReport(
-                $"a file of {Human.Bytes(bytes)}, and {Human.Count(files)} files of 100 KB; hashed at both ends and flushed to the disk; "
-                    + "medians; peaks of memory in bytes",
+                $"a file of {Human.Bytes(bytes)}, and {Human.Count(files)} files of 100 KB; "
+                    + "hashed at both ends and flushed to the disk; medians; peaks of memory in bytes",
                 new { bytes, files, subjects, betweenReplicas, pingAlone, pingBesideStream },
                 ("actorudp", subjects[0]), ("tcp", subjects[1]))
             {

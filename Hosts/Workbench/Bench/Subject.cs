@@ -53,7 +53,9 @@ internal static class SubjectNames
     {
         if (kind == BenchKind.Replicas)
             return [Subject.Tcp, Subject.Unix, Subject.Plain, Subject.TcpTls];
-        Subject[] rivals = [Subject.Tcp, Subject.Akka, Subject.AkkaUdp, Subject.AkkaTcp, Subject.Unix, Subject.Plain, Subject.TcpTls];
-        return kind == BenchKind.Hol ? rivals : [Subject.Raw, .. rivals]; // bare datagrams have no order, so nothing holds them up
+        Subject[] rivals =
+            [Subject.Tcp, Subject.Akka, Subject.AkkaUdp, Subject.AkkaTcp, Subject.Unix, Subject.Plain, Subject.TcpTls];
+        // bare datagrams have no order, so nothing holds them up
+        return kind == BenchKind.Hol ? rivals : [Subject.Raw, .. rivals];
     }
 }

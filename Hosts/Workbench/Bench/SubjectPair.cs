@@ -207,9 +207,11 @@ internal sealed class SubjectPair : IAsyncDisposable
         var sent = await AskAsync(Sender, "send", ("seconds", time.TotalSeconds));
         var messages = (long)sent["messages"]!;
         var counted = await AskAsync(Receiver, "count", ("sent", messages));
-        var traffic = new Traffic(messages, (long)counted["messages"]!, (long)sent["startedAt"]!, (long)counted["lastAt"]!, _options.Size);
+        var traffic = new Traffic(
+            messages, (long)counted["messages"]!, (long)sent["startedAt"]!, (long)counted["lastAt"]!, _options.Size);
         return Subject == Subject.Raw || traffic.Sent == traffic.Received
             ? traffic
-            : throw new CommandException($"{SubjectNames.NameOf(Subject)} was given {traffic.Sent} messages, and {traffic.Received} arrived");
+            : throw new CommandException(
+                $"{SubjectNames.NameOf(Subject)} was given {traffic.Sent} messages, and {traffic.Received} arrived");
     }
 }

@@ -36,7 +36,8 @@ internal static class CompareCommand
         var peer = AddressOption(
             "--peer",
             minimumPort: 1,
-            "Measures the network to the machine that runs --listen with this address, with DotNetty as the only rival. Takes about 2 minutes. "
+            "Measures the network to the machine that runs --listen with this address, with DotNetty as the only rival. "
+                + "Takes about 2 minutes. "
                 + $"That machine must reach this one at the port after the given one (UDP and TCP), by default {Port + 1}.");
         var plot = new Option<string?>("--plot")
         {
@@ -45,7 +46,8 @@ internal static class CompareCommand
         };
         var command = new Command(
             "compare",
-            "Compares ActorUdp with DotNetty, Orleans and Proto.Actor on this machine, and prints a page in Markdown. Takes about 16 minutes. "
+            "Compares ActorUdp with DotNetty, Orleans and Proto.Actor on this machine, and prints a page in Markdown. "
+                + "Takes about 16 minutes. "
                 + "With --listen on one machine and --peer on another, it measures the network between them.")
         {
             listen,
@@ -140,7 +142,8 @@ internal static class CompareCommand
             settings = (string)(await run.AskAnyAsync("runtime").ConfigureAwait(false))["text"]!;
         }
 
-        var everyday = await new EverydayBench(_options, [ComparePage.EverydayRate], hasSecret: false).RunAsync(SilentProgress.Instance, cancelled);
+        var everyday = await new EverydayBench(_options, [ComparePage.EverydayRate], hasSecret: false)
+            .RunAsync(SilentProgress.Instance, cancelled);
 
         Output.Note("3 of 4: crashes, and idle clusters …");
         var udpRestart = await FailoverBench.MeasureRestartAsync(isUdp: true, cancelled).ConfigureAwait(false);
@@ -160,12 +163,16 @@ internal static class CompareCommand
         List<TrafficVerdict> replacements = [];
         foreach (var isUdp in (bool[])[true, false])
         {
-            var plan = new DeployPlan(Replacements: 1, [Traffic.Orders], Settings: RemoteBench.Ethernet) { Sending = ComparePage.SendingTime };
+            var plan = new DeployPlan(Replacements: 1, [Traffic.Orders], Settings: RemoteBench.Ethernet)
+            {
+                Sending = ComparePage.SendingTime,
+            };
             var result = await DeployRun.MeasureAsync(plan, isUdp, () => { }, cancelled);
             replacements.Add(result.Verdict);
         }
         return new ComparePage(
-            settings, records, latency, everyday, await idle.ConfigureAwait(false), [udpCrash, await tcpCrash.ConfigureAwait(false)],
+            settings, records, latency, everyday, await idle.ConfigureAwait(false),
+            [udpCrash, await tcpCrash.ConfigureAwait(false)],
             [udpRestart, tcpRestart], [.. replacements]);
     }
 }

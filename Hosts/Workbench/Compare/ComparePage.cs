@@ -126,9 +126,12 @@ internal sealed record ComparePage(
         : "";
 
     internal static string Table(IEnumerable<string> columns, IEnumerable<string[]> rows) =>
-        string.Join('\n', rows.Prepend([.. columns.Select(_ => "---")]).Prepend([.. columns]).Select(row => $"| {string.Join(" | ", row)} |"));
+        string.Join(
+            '\n',
+            rows.Prepend([.. columns.Select(_ => "---")]).Prepend([.. columns]).Select(row => $"| {string.Join(" | ", row)} |"));
 
-    internal static string Processor() => BenchmarkDotNet.Environments.HostEnvironmentInfo.GetCurrent().Cpu.Value.ToShortBrandName();
+    internal static string Processor() =>
+        BenchmarkDotNet.Environments.HostEnvironmentInfo.GetCurrent().Cpu.Value.ToShortBrandName();
 
     internal static string VersionOf(string file) =>
         FileVersionInfo.GetVersionInfo(file).ProductVersion?.Split('+', ' ')[0].TrimEnd('.') ?? "of an unknown version";

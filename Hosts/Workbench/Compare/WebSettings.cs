@@ -10,7 +10,13 @@ internal static class WebSettings
     {
         // Variables override a program's runtimeconfig.json. 0 is .NET's default for the last two.
         (string, string)[] variables =
-            [("gcServer", "1"), ("gcConcurrent", "1"), ("TieredPGO", "1"), ("GCConserveMemory", "0"), ("ThreadPool_ForceMinWorkerThreads", "0")];
+            [
+                ("gcServer", "1"),
+                ("gcConcurrent", "1"),
+                ("TieredPGO", "1"),
+                ("GCConserveMemory", "0"),
+                ("ThreadPool_ForceMinWorkerThreads", "0"),
+            ];
         foreach ((var name, var value) in variables)
             Environment.SetEnvironmentVariable($"DOTNET_{name}", value);
     }
@@ -22,7 +28,8 @@ internal static class WebSettings
         var isAdaptive = GCSettings.IsServerGC && $"{collector.GetValueOrDefault("GCDynamicAdaptationMode")}" == "1";
         ThreadPool.GetMinThreads(out var threads, out _);
         return $"{(GCSettings.IsServerGC ? "server" : "workstation")} garbage collector"
-            + $"{(GCSettings.LatencyMode == GCLatencyMode.Batch ? "" : ", concurrent")}{(isAdaptive ? ", with a heap that adapts its size (DATAS)" : "")}; "
+            + $"{(GCSettings.LatencyMode == GCLatencyMode.Batch ? "" : ", concurrent")}"
+            + $"{(isAdaptive ? ", with a heap that adapts its size (DATAS)" : "")}; "
             + $"the thread pool has at least {threads} threads";
     }
 }

@@ -36,7 +36,8 @@ internal static class Corpus
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(file))!);
-            using var writer = new StreamWriter(file, new FileStreamOptions { Mode = mode, Access = FileAccess.Write }) { NewLine = "\n" };
+            using var writer =
+                new StreamWriter(file, new FileStreamOptions { Mode = mode, Access = FileAccess.Write }) { NewLine = "\n" };
             foreach (var input in inputs)
                 writer.WriteLine(input);
         }
@@ -50,7 +51,8 @@ internal static class Corpus
     /// Chooses from discovered inputs those that show behaviour which the known ones don't. Inputs that show much come first, so
     /// that few are chosen.
     /// </summary>
-    public static IReadOnlyList<CorpusInput> ChooseNew(FuzzTarget target, IEnumerable<byte[]> known, IEnumerable<byte[]> discovered)
+    public static IReadOnlyList<CorpusInput> ChooseNew(
+        FuzzTarget target, IEnumerable<byte[]> known, IEnumerable<byte[]> discovered)
     {
         var trail = new FuzzTrail();
         foreach (var input in known)

@@ -86,7 +86,10 @@ internal static class FuzzCommand
             return new { input.Target, Bytes = input.Bytes.Length, trail.Outcomes, finding?.Invariant, finding?.Detail };
         }).ToList();
         if (inputs.Count == 0)
-            throw new CommandException($"--replay {file}: there is no input for {string.Join(", ", targets.Select(t => t.Name))}");
+        {
+            throw new CommandException(
+                $"--replay {file}: there is no input for {string.Join(", ", targets.Select(t => t.Name))}");
+        }
         var hasFailed = inputs.Any(input => input.Invariant is not null);
         if (json)
             Output.Json(JsonResult.Of(new { Status = hasFailed ? "Failed" : "Clean", file, inputs }));

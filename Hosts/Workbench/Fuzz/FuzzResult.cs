@@ -38,7 +38,9 @@ internal sealed record FuzzResult(
             Output.Line($"{t.Name,-18} {Human.Count(t.Inputs),14} inputs {t.Behaviours,6} behaviours  {Text(t.Outcomes)}");
         if (Failure is { } failure)
         {
-            Output.Line($"FAILED: {failure.Target}, seed {Seed}, worker {failure.Worker}, case {Human.Count(failure.Case)}: {failure.Invariant}");
+            Output.Line(
+                $"FAILED: {failure.Target}, seed {Seed}, worker {failure.Worker}, case {Human.Count(failure.Case)}: "
+                    + $"{failure.Invariant}");
             Output.Line(Human.Clean(failure.Detail).Replace("\\x0a", "\n", StringComparison.Ordinal));
             Output.Line($"{failure.Bytes} bytes in {failure.File}");
             Output.Line($"replay: {failure.Replay}");

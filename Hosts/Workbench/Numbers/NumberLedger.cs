@@ -50,7 +50,8 @@ internal sealed class NumberLedger : IDisposable
     {
         const int Size = FirstRow + (MaximumRows * RowLength);
         var file = new FileStream(path, mode, FileAccess.ReadWrite, FileShare.ReadWrite);
-        _file = MemoryMappedFile.CreateFromFile(file, null, Size, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: false);
+        _file = MemoryMappedFile.CreateFromFile(
+            file, null, Size, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: false);
         _view = _file.CreateViewAccessor(0, Size);
     }
 
@@ -118,7 +119,8 @@ internal sealed class NumberLedger : IDisposable
     public long Undelivered(int peer) => RowsOf(Kind.Undelivered, peer).Sum(row => _view.ReadInt64(row.Place + Count));
 
     /// <summary>Returns the counts of the messages that were received from a stream.</summary>
-    public ReceivedNumbers Of(ushort origin, ushort series = 1, ChannelKind channel = ChannelKind.Ordinary) => Of(new NumberStream(origin, series, channel));
+    public ReceivedNumbers Of(ushort origin, ushort series = 1, ChannelKind channel = ChannelKind.Ordinary) =>
+        Of(new NumberStream(origin, series, channel));
 
     /// <inheritdoc cref="Of(ushort, ushort, ChannelKind)"/>
     public ReceivedNumbers Of(NumberStream stream) =>
@@ -131,8 +133,8 @@ internal sealed class NumberLedger : IDisposable
     }
 
     /// <summary>
-    /// Counts a message. If it arrives in order, this changes a single word of the file. So a process that is killed leaves correct
-    /// counts.
+    /// Counts a message. If it arrives in order, this changes a single word of the file. So a process that is killed leaves
+    /// correct counts.
     /// </summary>
     /// <returns>False if the stream has another length.</returns>
     private bool TryReceive(NumberStream stream, int number, int count)

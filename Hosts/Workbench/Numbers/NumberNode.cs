@@ -23,7 +23,9 @@ internal sealed class SteppingTime : TimeProvider
     }
 }
 
-/// <summary>A node that exchanges numbered messages with others, for the soak test and specs. A process can have several.</summary>
+/// <summary>
+/// A node that exchanges numbered messages with others, for the soak test and specs. A process can have several.
+/// </summary>
 internal sealed class NumberNode : IAsyncDisposable
 {
     /// <summary>The hidden verb that runs a process with such nodes.</summary>
@@ -59,21 +61,27 @@ internal sealed class NumberNode : IAsyncDisposable
                 await node.StartAsync();
                 nodes[node._options.Name] = node;
                 var transport = node._host.Transport;
-                return new JsonObject { ["address"] = transport.LocalAddress.ToString(), ["endPoint"] = transport.Core.Listener.LocalEndPoint.ToString() };
+                return new JsonObject
+                {
+                    ["address"] = transport.LocalAddress.ToString(),
+                    ["endPoint"] = transport.Core.Listener.LocalEndPoint.ToString(),
+                };
             })
             .On("send", async command => new JsonObject
             {
                 ["accepted"] = await NodeOf(command).SendAsync(command["series"].Deserialize<NumberSeries>()!),
             })
             .On("stop", command => NodeOf(command).StopAsync())
-            .On("end", command => nodes.TryRemove((string)command["node"]!, out var node) ? node.DisposeAsync().AsTask() : Task.CompletedTask)
+            .On("end", command =>
+                nodes.TryRemove((string)command["node"]!, out var node) ? node.DisposeAsync().AsTask() : Task.CompletedTask)
             .On("flush", async command => new JsonObject
             {
                 ["all"] = await NodeOf(command).FlushAsync(TimeSpan.FromSeconds((double)command["seconds"]!)),
             })
             .On("report", command => NodeOf(command).Report())
             .On("stream", command => NodeOf(command).StreamAsync((string)command["peer"]!, (string)command["file"]!))
-            .On("crash", command => NodeOf(command)._host.System.ActorSelection($"/system/actor-udp/{command["actor"]}").Tell(Kill.Instance))
+            .On("crash", command =>
+                NodeOf(command)._host.System.ActorSelection($"/system/actor-udp/{command["actor"]}").Tell(Kill.Instance))
             .On("jump", command => NodeOf(command)._time.Jump(TimeSpan.FromSeconds((double)command["seconds"]!)))
             .RunAsync();
         await Task.WhenAll(nodes.Values.Select(node => node.DisposeAsync().AsTask()));

@@ -27,7 +27,8 @@ internal static class Comparison
         && (actorUdp.Text == dotNetty.Text ? IsSlow(actorUdp, dotNetty) : !actorUdp.IsBest || dotNetty.IsBest);
 
     /// <summary>Whether a run over ActorUdp differs from all runs over DotNetty, so that repeating it is worthwhile.</summary>
-    public static bool IsSuspicious(Scenario scenario, IReadOnlyList<Outcome> actorUdp, IReadOnlyList<IReadOnlyList<Outcome>> dotNetty) =>
+    public static bool IsSuspicious(
+        Scenario scenario, IReadOnlyList<Outcome> actorUdp, IReadOnlyList<IReadOnlyList<Outcome>> dotNetty) =>
         Collect(scenario, [actorUdp], dotNetty).Any();
 
     /// <summary>Returns how many more repeats are needed for a certain result. 0: it is certain.</summary>
@@ -58,12 +59,16 @@ internal static class Comparison
         Scenario scenario, IReadOnlyList<IReadOnlyList<Outcome>> actorUdp, IReadOnlyList<IReadOnlyList<Outcome>> dotNetty) =>
         actorUdp
             .SelectMany(run => run
-                .Select((outcome, i) => (Step: scenario.Steps[i], Outcome: outcome, Expected: dotNetty.Select(other => other[i]).ToArray()))
-                .Where((seen, i) => seen.Expected.All(expected => Differs(seen.Outcome, expected)) && !IntendedDifferences.IncludeStep(scenario, i))
+                .Select((outcome, i) =>
+                    (Step: scenario.Steps[i], Outcome: outcome, Expected: dotNetty.Select(other => other[i]).ToArray()))
+                .Where((seen, i) =>
+                    seen.Expected.All(expected => Differs(seen.Outcome, expected))
+                    && !IntendedDifferences.IncludeStep(scenario, i))
                 .Where(seen => seen.Outcome.IsBest || !dotNetty.Any(other => Has(scenario, other, seen.Step, seen.Outcome)))
                 .DistinctBy(seen => (seen.Step.Act, seen.Outcome.Text)))
             .GroupBy(seen => (seen.Step.Act, seen.Outcome.Text))
-            .Select(same => new Difference(same.First().Step, same.First().Outcome, same.First().Expected[0], same.Count(), actorUdp.Count));
+            .Select(same =>
+                new Difference(same.First().Step, same.First().Outcome, same.First().Expected[0], same.Count(), actorUdp.Count));
 
     /// <summary>
     /// Whether a run has the same outcome in another such step of the same nodes. After some restarts, DotNetty loses a message

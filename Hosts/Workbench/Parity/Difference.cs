@@ -16,5 +16,6 @@ internal sealed record Difference(Step Step, Outcome ActorUdp, Outcome DotNetty,
         $"{Step}: {Text(ActorUdp)} over ActorUdp ({Times} of {Repeats}), {Text(DotNetty)} over DotNetty");
 
     private static string Text(Outcome outcome) => string.Create(
-        CultureInfo.InvariantCulture, $"{outcome.Text}{(outcome.Note.Length > 0 ? $" [{outcome.Note}]" : "")} after {outcome.Seconds:0.0} s");
+        CultureInfo.InvariantCulture,
+        $"{outcome.Text}{(outcome.Note.Length > 0 ? $" [{outcome.Note}]" : "")} after {outcome.Seconds:0.0} s");
 }

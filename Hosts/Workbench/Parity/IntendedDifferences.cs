@@ -17,7 +17,8 @@ internal static class IntendedDifferences
     public static bool IncludeWarning(Scenario scenario, string line) =>
         _warnings.Any(part => line.Contains(part, StringComparison.Ordinal))
         || (line.Contains(Lost, StringComparison.Ordinal) && scenario.Steps.Any(step => step.Act == Act.Kill))
-        || (line.Contains(nameof(RejectReason.WrongAddress), StringComparison.Ordinal) && scenario.Steps.Any(step => step.Act == Act.Misname));
+        || (line.Contains(nameof(RejectReason.WrongAddress), StringComparison.Ordinal)
+            && scenario.Steps.Any(step => step.Act == Act.Misname));
 
     /// <summary>Whether the outcome of a step depends on how long messages wait for a killed node.</summary>
     /// <param name="scenario">The scenario.</param>
@@ -25,7 +26,8 @@ internal static class IntendedDifferences
     public static bool IncludeStep(Scenario scenario, int index)
     {
         var step = scenario.Steps[index];
-        var stop = scenario.Steps.Take(index).ToList().FindLastIndex(earlier => earlier.Node == step.Peer && IsLifecycle(earlier.Act));
+        var stop = scenario.Steps.Take(index).ToList().FindLastIndex(earlier =>
+            earlier.Node == step.Peer && IsLifecycle(earlier.Act));
         return stop >= 0 && scenario.Steps[stop].Act == Act.Kill && step.Act switch
         {
             // Only if messages wait for it.
@@ -41,7 +43,8 @@ internal static class IntendedDifferences
         IncludeStep(scenario, index)
 
         // Messages that still wait would reach a system with another name.
-        && scenario.Steps.Skip(index).FirstOrDefault(later => later.Node == scenario.Steps[index].Peer && IsLifecycle(later.Act))?.Act != Act.Rename;
+        && scenario.Steps.Skip(index).FirstOrDefault(later =>
+            later.Node == scenario.Steps[index].Peer && IsLifecycle(later.Act))?.Act != Act.Rename;
 
     private static bool IsContact(Act act) => act is Act.Identify or Act.Resolve or Act.Lose;
 

@@ -14,7 +14,8 @@ internal static class ParityCommand
     public static Command Create()
     {
         var minutes = Verb.Number(
-            "--minutes", $"How long to begin random scenarios; default: {DefaultMinutes}. With given seeds, a limit: those that haven't "
+            "--minutes",
+            $"How long to begin random scenarios; default: {DefaultMinutes}. With given seeds, a limit: those that haven't "
                 + "finished by then have failed.", "N", 0.01, MaximumMinutes, "-m");
         var seeds = new Option<int[]>("--seeds")
         {
@@ -36,8 +37,11 @@ internal static class ParityCommand
             "--jobs", "The number of scenarios that run at the same time. Default: the number of processors.", "N", 1, 100, "-j");
         var json = Verb.Json();
         var command = new Command(
-            "parity", "Runs the same random scenarios over ActorUdp and over DotNetty, Akka's TCP transport, and compares what programs see. "
-                + "The exit code is 1 if ActorUdp differs repeatedly, and DotNetty always does the same, or if a scenario doesn't finish. "
+            "parity",
+            "Runs the same random scenarios over ActorUdp and over DotNetty, Akka's TCP transport, "
+                + "and compares what programs see. "
+                + "The exit code is 1 if ActorUdp differs repeatedly, and DotNetty always does the same, "
+                + "or if a scenario doesn't finish. "
                 + "`parity --simulated --help` explains the comparison in virtual time.")
         {
             minutes, seeds, seed, isFixed, secret, events, jobs, json,

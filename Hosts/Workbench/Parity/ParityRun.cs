@@ -24,7 +24,8 @@ internal sealed class ParityRun(int jobs, bool prints, CancellationToken interru
 
     /// <param name="seeds">Null: random ones.</param>
     /// <param name="duration">
-    /// The time after which seeds that haven't finished are given up. With random seeds, no further one begins instead. Null: never.
+    /// The time after which seeds that haven't finished are given up. With random seeds, no further one begins instead.
+    /// Null: never.
     /// </param>
     /// <param name="json">Prints the result as JSON.</param>
     /// <returns>The exit code.</returns>
@@ -38,7 +39,8 @@ internal sealed class ParityRun(int jobs, bool prints, CancellationToken interru
         var options = new ParallelOptions { MaxDegreeOfParallelism = jobs, CancellationToken = limit.Token };
         try
         {
-            await Parallel.ForEachAsync(seeds ?? Draw(duration), options, (seed, _) => RunAsync(trials, seed, json)).ConfigureAwait(false);
+            await Parallel.ForEachAsync(seeds ?? Draw(duration), options, (seed, _) => RunAsync(trials, seed, json))
+                .ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
@@ -47,7 +49,8 @@ internal sealed class ParityRun(int jobs, bool prints, CancellationToken interru
         var taken = Stopwatch.GetElapsedTime(started);
         var finished = _passed.Count + _failed.Count;
         int[] unfinished = [.. (seeds ?? [.. _drawn]).Except(_passed).Except(_failed.Select(trial => trial.Seed))];
-        (var status, var exitCode) = interrupted.IsCancellationRequested && _failed.Count == 0 ? ("Interrupted", ExitCode.Interrupted)
+        (var status, var exitCode) = interrupted.IsCancellationRequested && _failed.Count == 0
+            ? ("Interrupted", ExitCode.Interrupted)
             : _failed.Count > 0 || unfinished.Length > 0 ? ("Failed", ExitCode.Failure)
             : ("Ok", ExitCode.Success);
         if (json)
@@ -58,7 +61,8 @@ internal sealed class ParityRun(int jobs, bool prints, CancellationToken interru
         {
             var all = seeds is null ? "" : $" of {seeds.Length}";
             Output.Line(string.Create(
-                CultureInfo.InvariantCulture, $"{finished}{all} scenarios in {Human.Duration(taken)}, {_failed.Count} with differences"));
+                CultureInfo.InvariantCulture,
+                $"{finished}{all} scenarios in {Human.Duration(taken)}, {_failed.Count} with differences"));
             if (unfinished.Length > 0)
             {
                 var more = unfinished.Length > MaximumListed ? ", …" : "";
@@ -116,15 +120,26 @@ internal sealed class ParityRun(int jobs, bool prints, CancellationToken interru
             }
             _failed.Add((seed, differences));
             if (!json)
-                Output.Line(string.Join('\n', [printsAll ? "" : $"{scenario}", "differences:", .. differences.Select(difference => $"  {difference}"), ""]));
+            {
+                Output.Line(string.Join(
+                    '\n',
+                    [
+                        printsAll ? "" : $"{scenario}",
+                        "differences:",
+                        .. differences.Select(difference => $"  {difference}"),
+                        "",
+                    ]));
+            }
         }
     }
 
-    private static void Print(Scenario scenario, Remoting remoting, IReadOnlyList<Outcome> outcomes) => Output.Line(string.Join('\n',
-    [
-        $"over {remoting}:",
-        .. scenario.Steps.Zip(outcomes, (step, outcome) => string.Create(
-            CultureInfo.InvariantCulture, $"{outcome.Seconds,6:0.0} s  {step}: {outcome.Text}{(outcome.Note.Length > 0 ? $" [{outcome.Note}]" : "")}")),
-        "",
-    ]));
+    private static void Print(Scenario scenario, Remoting remoting, IReadOnlyList<Outcome> outcomes) =>
+        Output.Line(string.Join('\n',
+        [
+            $"over {remoting}:",
+            .. scenario.Steps.Zip(outcomes, (step, outcome) => string.Create(
+                CultureInfo.InvariantCulture,
+                $"{outcome.Seconds,6:0.0} s  {step}: {outcome.Text}{(outcome.Note.Length > 0 ? $" [{outcome.Note}]" : "")}")),
+            "",
+        ]));
 }

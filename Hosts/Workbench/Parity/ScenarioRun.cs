@@ -43,7 +43,8 @@ internal sealed class ScenarioRun
     }
 
     /// <summary>Returns an outcome for each step.</summary>
-    public static async Task<IReadOnlyList<Outcome>> RunAsync(Scenario scenario, Remoting remoting, ProcessPool pool, CancellationToken cancelled)
+    public static async Task<IReadOnlyList<Outcome>> RunAsync(
+        Scenario scenario, Remoting remoting, ProcessPool pool, CancellationToken cancelled)
     {
         var run = new ScenarioRun(scenario, remoting, pool, cancelled);
         var outcomes = new List<Task<Outcome>>();
@@ -54,7 +55,10 @@ internal sealed class ScenarioRun
                 var step = scenario.Steps[i];
                 if (!step.IsAlongside)
                     await Task.WhenAll(outcomes).ConfigureAwait(false);
-                outcomes.Add(run._hasFailedStart ? Task.FromResult(Outcome.NotReached) : run.MeasureAsync(step, IntendedDifferences.IsUnimportant(scenario, i) ? _shortTimeLimit : _timeLimit));
+                outcomes.Add(
+                    run._hasFailedStart
+                        ? Task.FromResult(Outcome.NotReached)
+                        : run.MeasureAsync(step, IntendedDifferences.IsUnimportant(scenario, i) ? _shortTimeLimit : _timeLimit));
             }
             return await Task.WhenAll(outcomes).ConfigureAwait(false);
         }
@@ -147,7 +151,9 @@ internal sealed class ScenarioRun
             system += step.Act == Act.Rename ? $"-{node.Lives}" : "";
         }
         node.Begin(step.Act == Act.Copy ? _nodes[step.Peer].Process! : _pool.Take(), system);
-        var seed = !_scenario.IsCluster || step.Node == NodePlan.VisitorName ? "" : _nodes.Values.FirstOrDefault(other => other.IsRunning)?.Address ?? "self";
+        var seed = !_scenario.IsCluster || step.Node == NodePlan.VisitorName
+            ? ""
+            : _nodes.Values.FirstOrDefault(other => other.IsRunning)?.Address ?? "self";
         var started = await SendAsync(
             node,
             "start",
@@ -210,10 +216,12 @@ internal sealed class ScenarioRun
         if (step.Act == Act.Knock)
             to = $"akka.tcp://nobody@127.0.0.1:{_pool.ClosedPort.Number}";
         return OutcomeOf(await SendAsync(
-            node, "act", ("act", $"{step.Act}"), ("to", to), ("third", third), ("detail", step.Detail), ("seconds", timeLimit.TotalSeconds)).ConfigureAwait(false));
+            node, "act", ("act", $"{step.Act}"), ("to", to), ("third", third),
+            ("detail", step.Detail), ("seconds", timeLimit.TotalSeconds)).ConfigureAwait(false));
     }
 
-    private Task<JsonObject> SendAsync(RunningNode node, string command, params ReadOnlySpan<(string Key, JsonNode Value)> arguments) =>
+    private Task<JsonObject> SendAsync(
+        RunningNode node, string command, params ReadOnlySpan<(string Key, JsonNode Value)> arguments) =>
         node.Process!.AskAsync(command, _limit, _cancelled, [("node", node.Plan.Name), .. arguments]);
 
     /// <summary>Terminates the actor system. Its process can then run another one.</summary>

@@ -15,7 +15,8 @@ internal sealed class Trials(int jobs, CancellationToken cancelled) : IDisposabl
     /// <param name="scenario">The scenario.</param>
     /// <param name="onRun">Gets the outcomes of each run.</param>
     /// <returns>The differences. Null: the scenario doesn't finish over DotNetty.</returns>
-    public async Task<IReadOnlyList<Difference>?> RunAsync(Scenario scenario, Action<Remoting, IReadOnlyList<Outcome>>? onRun = null)
+    public async Task<IReadOnlyList<Difference>?> RunAsync(
+        Scenario scenario, Action<Remoting, IReadOnlyList<Outcome>>? onRun = null)
     {
         var first = await RunBothAsync().ConfigureAwait(false);
         for (var attempts = 1; !Comparison.IsFinished(first.DotNetty); attempts++)

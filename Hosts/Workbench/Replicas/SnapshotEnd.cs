@@ -3,7 +3,9 @@ using ActorUdp.Consensus;
 
 namespace ActorUdp.Workbench.Replicas;
 
-/// <summary>Sends or receives snapshots. The receiving end moves each to the folder <c>installed</c>, as an engine would.</summary>
+/// <summary>
+/// Sends or receives snapshots. The receiving end moves each to the folder <c>installed</c>, as an engine would.
+/// </summary>
 internal sealed class SnapshotEnd : IConsensusHandler
 {
     private readonly ConsensusTransport _transport;
@@ -20,7 +22,8 @@ internal sealed class SnapshotEnd : IConsensusHandler
     {
         _transport.Replicas.Add(1, 2, peer);
         var snapshot = new Snapshot(Shard: 1, From: 1, To: 2, Term: 1, ++_index);
-        var result = await _transport.SendSnapshotAsync(snapshot, new DirectoryInfo(folder), cancellationToken: cancellationToken);
+        var result = await _transport.SendSnapshotAsync(
+            snapshot, new DirectoryInfo(folder), cancellationToken: cancellationToken);
         if (result.Status != SnapshotStatus.Delivered)
             throw new CommandException($"the snapshot was not delivered: {result.Text}");
     }

@@ -77,7 +77,11 @@ internal static class SimulateCommand
             {
                 Output.Note($"this build is deliberately broken ({name}), to see whether the simulator notices");
                 if (alone is null)
-                    return MutationRun.RunAsync(name, parsed.GetValue(seeds) ?? MutationRun.DefaultSeeds, parsed.GetValue(jobs) ?? Environment.ProcessorCount, parsed.GetValue(json), interrupted);
+                {
+                    return MutationRun.RunAsync(
+                        name, parsed.GetValue(seeds) ?? MutationRun.DefaultSeeds,
+                        parsed.GetValue(jobs) ?? Environment.ProcessorCount, parsed.GetValue(json), interrupted);
+                }
                 Mutation.Active = name;
             }
             return parsed.GetValue(trace)
@@ -98,11 +102,18 @@ internal static class SimulateCommand
     private static void CheckMutation(CommandResult result, string name, bool isReplay)
     {
         if (Mutation.Names.Count == 0)
+        {
             result.AddError("this build has no mutations; the script `actorudp` of the repository makes one that has");
+        }
         else if (name != MutationRun.All && !Mutation.Names.Contains(name))
-            result.AddError($"there is no mutation '{name}'; there are {string.Join(", ", Mutation.Names)}, and {MutationRun.All}");
+        {
+            result.AddError(
+                $"there is no mutation '{name}'; there are {string.Join(", ", Mutation.Names)}, and {MutationRun.All}");
+        }
         else if (name == MutationRun.All && isReplay)
+        {
             result.AddError("--seed needs one --mutation");
+        }
     }
 
     private static int Trace(int seed)

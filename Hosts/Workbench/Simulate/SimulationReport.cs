@@ -13,8 +13,12 @@ internal sealed class SimulationReport(SimulationSummary summary, int first, Tim
 
     public void Print()
     {
-        Line("seeds", $"{Human.Count(Counters.Seeds)} from {first} in {Human.Duration(time)}, {PerSecond(Counters.Seeds):0} a second");
-        Line("virtual time", $"{Text(Counters.VirtualTime)}, {PerSecond(Counters.VirtualTime.TotalSeconds):0} times as fast as the clock");
+        Line(
+            "seeds",
+            $"{Human.Count(Counters.Seeds)} from {first} in {Human.Duration(time)}, {PerSecond(Counters.Seeds):0} a second");
+        Line(
+            "virtual time",
+            $"{Text(Counters.VirtualTime)}, {PerSecond(Counters.VirtualTime.TotalSeconds):0} times as fast as the clock");
         Line("nodes", $"{Human.Count(Counters.Incarnations)} incarnations, {Human.Count(Counters.Connections)} connections");
         var json = ToJson(status: "");
         foreach (var group in (string[])["datagrams", "messages", "streams", "faults"])

@@ -64,8 +64,10 @@ internal sealed class FaultPlan(int seed, int nodes, double pace, bool usesTls)
         {
             Func<Fault>[] cards =
             [
-                Loss, Bursts, DoublesAndDisorder, Damage, Delay, Bandwidth, Partition, OneWay, OneWay, Mtu, Everything, Everything, Stop,
-                () => Crash("sender-*", "senders"), () => Crash("receiver-*", "receivers"), () => Crash("listener", "listener"), Kill,
+                Loss, Bursts, DoublesAndDisorder, Damage, Delay, Bandwidth, Partition,
+                OneWay, OneWay, Mtu, Everything, Everything, Stop,
+                () => Crash("sender-*", "senders"), () => Crash("receiver-*", "receivers"),
+                () => Crash("listener", "listener"), Kill,
                 .. usesTls ? (Func<Fault>[])[Certificates] : [],
             ];
             _random.Shuffle(cards);
@@ -88,15 +90,28 @@ internal sealed class FaultPlan(int seed, int nodes, double pace, bool usesTls)
     private Fault Bursts() => OnLink("bursts of loss", new LinkConditions { Loss = LossModel.Bursts(0.01, 0.2) });
 
     private Fault DoublesAndDisorder() => OnLink(
-        "duplication and reordering", new LinkConditions { Duplication = Share(0.02, 0.2), Reordering = Share(0.02, 0.3), ReorderDelay = TimeSpan.FromMilliseconds(5) });
+        "duplication and reordering",
+        new LinkConditions
+        {
+            Duplication = Share(0.02, 0.2),
+            Reordering = Share(0.02, 0.3),
+            ReorderDelay = TimeSpan.FromMilliseconds(5),
+        });
 
     private Fault Damage() => OnLink(
         "damage", new LinkConditions { Corruption = Share(0.01, 0.1), Truncation = Share(0, 0.05), Extension = Share(0, 0.05) });
 
     private Fault Delay() => OnLink(
-        "delay", new LinkConditions { Latency = TimeSpan.FromMilliseconds(Share(5, 80)), Jitter = TimeSpan.FromMilliseconds(Share(0, 20)) });
+        "delay",
+        new LinkConditions
+        {
+            Latency = TimeSpan.FromMilliseconds(Share(5, 80)),
+            Jitter = TimeSpan.FromMilliseconds(Share(0, 20)),
+        });
 
-    private Fault Bandwidth() => OnLink("a narrow link", new LinkConditions { Bandwidth = (long)Share(200_000, 3_000_000), Latency = TimeSpan.FromMilliseconds(10) });
+    private Fault Bandwidth() => OnLink(
+        "a narrow link",
+        new LinkConditions { Bandwidth = (long)Share(200_000, 3_000_000), Latency = TimeSpan.FromMilliseconds(10) });
 
     private Fault Everything() => OnLink("a bit of everything", new LinkConditions
     {
@@ -113,7 +128,9 @@ internal sealed class FaultPlan(int seed, int nodes, double pace, bool usesTls)
     private Fault OneWay()
     {
         var fault = OnLink("a cut one way", LinkConditions.Cut) with { Kind = FaultKind.Cut };
-        return _random.Next(2) == 0 ? fault with { There = LinkConditions.Perfect } : fault with { Back = LinkConditions.Perfect };
+        return _random.Next(2) == 0
+            ? fault with { There = LinkConditions.Perfect }
+            : fault with { Back = LinkConditions.Perfect };
     }
 
     private Fault Mtu() => OnLink("an MTU of 600", new LinkConditions { Mtu = 600 }) with { Kind = FaultKind.Cut };

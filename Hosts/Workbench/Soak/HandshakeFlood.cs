@@ -32,17 +32,25 @@ internal static class HandshakeFlood
     public static void Run(PeerAddress node, string? tlsFolder)
     {
         using var context = tlsFolder is null ? null : TransportTls.Create(
-            new UdpSettings { TlsEnabled = true, TlsCertificatePath = tlsFolder, TlsSuppressValidation = true, TlsRefreshInterval = TimeSpan.FromDays(1) },
+            new UdpSettings
+            {
+                TlsEnabled = true,
+                TlsCertificatePath = tlsFolder,
+                TlsSuppressValidation = true,
+                TlsRefreshInterval = TimeSpan.FromDays(1),
+            },
             null, NoLogger.Instance, TimeProvider.System);
         var tls = context is null ? null : new OutboundTls(() => context.Dial(node, () => { }), node.HostAndPort);
         var target = node.UnixPath is { } path ? new UnixEndPoint(path) : IPEndPoint.Parse(node.HostAndPort);
         var address = target.Serialize();
-        using var socket = UdpSocket.Connect(target, new SocketBuffers(SocketBuffer, SocketBuffer, Clamped: null), ushort.MaxValue);
+        using var socket = UdpSocket.Connect(
+            target, new SocketBuffers(SocketBuffer, SocketBuffer, Clamped: null), ushort.MaxValue);
         var buffer = new byte[ushort.MaxValue];
         var started = Stopwatch.GetTimestamp();
         for (var i = 0; i <= MaximumInboundConnections; i++)
         {
-            var connection = new OutboundConnection(new ProtocolSettings(), new LocalIdentity(NewId(), "default", "flood", ""), NewId, 1, Now, tls);
+            var connection = new OutboundConnection(
+                new ProtocolSettings(), new LocalIdentity(NewId(), "default", "flood", ""), NewId, 1, Now, tls);
             connection.Open(Now);
             while (connection.State != OutboundState.Established)
             {

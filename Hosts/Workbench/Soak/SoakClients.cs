@@ -38,10 +38,14 @@ internal static class SoakClient
             new HostOptions { DefaultName = client, IsClient = !(bool)command["advertises"]!, TlsFolder = tlsFolder });
         _hosts[client] = host;
         var answered = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        HostSystem.OpenEvents(host.System, happened => _ = happened is PeerRejected rejection && answered.TrySetResult(rejection.Text));
-        host.Transport.Register(AnswersName, (in ReceivedPayload message) => answered.TrySetResult(Encoding.UTF8.GetString(message.Payload)));
-        host.Transport.Open(address, ChannelKind.Ordinary, NumberNode.EchoName, AnswersName).TrySend(Encoding.UTF8.GetBytes(client));
-        _ = Task.Delay(_answerLimit).ContinueWith(_ => answered.TrySetResult($"no answer within {Human.Duration(_answerLimit)}"), TaskScheduler.Default);
+        HostSystem.OpenEvents(
+            host.System, happened => _ = happened is PeerRejected rejection && answered.TrySetResult(rejection.Text));
+        host.Transport.Register(
+            AnswersName, (in ReceivedPayload message) => answered.TrySetResult(Encoding.UTF8.GetString(message.Payload)));
+        host.Transport.Open(address, ChannelKind.Ordinary, NumberNode.EchoName, AnswersName)
+            .TrySend(Encoding.UTF8.GetBytes(client));
+        _ = Task.Delay(_answerLimit)
+            .ContinueWith(_ => answered.TrySetResult($"no answer within {Human.Duration(_answerLimit)}"), TaskScheduler.Default);
         var answer = await answered.Task;
         if (answer != client)
             throw new CommandException(answer);

@@ -38,7 +38,8 @@ internal static class SoakCommand
                 Duration = TimeSpan.FromMinutes(parsed.GetValue(minutes) ?? DefaultMinutes),
                 Seed = chosen,
                 UsesTls = parsed.GetValue(tls),
-                Folder = Path.GetFullPath(parsed.GetValue(output) ?? Path.Combine("soak", $"{DateTime.Now:yyyyMMdd-HHmmss}-{chosen}")),
+                Folder = Path.GetFullPath(
+                    parsed.GetValue(output) ?? Path.Combine("soak", $"{DateTime.Now:yyyyMMdd-HHmmss}-{chosen}")),
             };
             return RunAsync(options, parsed.GetValue(json), interrupted);
         });

@@ -28,11 +28,16 @@ internal sealed record SoakResult(
     public void Print()
     {
         var a = Messages;
-        Output.Line($"{Human.Count(a.Accepted)} messages accepted, {Human.Count(a.Delivered)} delivered; {Human.Count(a.Doubled)} doubled, "
-            + $"{Human.Count(a.OutOfOrder)} out of order, {Human.Count(a.Damaged)} damaged, {Human.Count(a.LostInSilence)} lost without report");
-        Output.Line($"{Human.Count(a.Reported)} reported as undelivered, {Human.Count(a.ReportedWithoutCause)} of them to a peer that was never restarted; "
-            + $"{Human.Count(a.LostWithTheSender)} lost with a killed sender");
-        Output.Line($"{Human.Count(Clients.Started)} clients, {Human.Count(Clients.Answered)} answered, {Human.Count(Clients.Killed)} killed");
+        Output.Line(
+            $"{Human.Count(a.Accepted)} messages accepted, {Human.Count(a.Delivered)} delivered; "
+                + $"{Human.Count(a.Doubled)} doubled, {Human.Count(a.OutOfOrder)} out of order, "
+                + $"{Human.Count(a.Damaged)} damaged, {Human.Count(a.LostInSilence)} lost without report");
+        Output.Line(
+            $"{Human.Count(a.Reported)} reported as undelivered, {Human.Count(a.ReportedWithoutCause)} of them to a peer that "
+                + $"was never restarted; {Human.Count(a.LostWithTheSender)} lost with a killed sender");
+        Output.Line(
+            $"{Human.Count(Clients.Started)} clients, {Human.Count(Clients.Answered)} answered, "
+                + $"{Human.Count(Clients.Killed)} killed");
         Output.Line($"faults: {string.Join(", ", Faults.Select(f => $"{f.Value} {f.Key}"))}");
         foreach (var growth in Growth.Where(g => g.Excessive || Growth.Length <= 20))
             Output.Line($"{growth}{(growth.Excessive ? " — grows too much" : "")}");

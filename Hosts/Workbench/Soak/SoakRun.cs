@@ -166,7 +166,8 @@ internal sealed class SoakRun : IDisposable
 
         // An endpoint actor for each connection, and the listener.
         static bool IsConnected(SoakSample? sample) =>
-            sample is { Outbound: var peers, Inbound: var inbound, Endpoints: var actors } && peers == _names.Length - 1 && inbound == peers && actors == peers + inbound + 1;
+            sample is { Outbound: var peers, Inbound: var inbound, Endpoints: var actors }
+            && peers == _names.Length - 1 && inbound == peers && actors == peers + inbound + 1;
     }
 
     private static async Task<bool> IsSoonAsync(Func<bool> condition, TimeSpan limit)
@@ -351,12 +352,18 @@ internal sealed class SoakRun : IDisposable
             if (Stopwatch.GetElapsedTime(started) < _drainLimit)
                 continue;
             lock (_problems)
-                _problems.Add($"peers of {name} did not acknowledge all messages within {Human.Duration(_drainLimit)} after the last fault");
+            {
+                _problems.Add(
+                    $"peers of {name} did not acknowledge all messages within {Human.Duration(_drainLimit)} "
+                        + "after the last fault");
+            }
             return;
         }
     }));
 
-    /// <summary>Checks that the nodes have freed everything of the clients, at the latest when their connections time out.</summary>
+    /// <summary>
+    /// Checks that the nodes have freed everything of the clients, at the latest when their connections time out.
+    /// </summary>
     private async Task CheckRemainsAsync()
     {
         var limit = (_options.IdleTimeout * 1.5) + TimeSpan.FromSeconds(10);
@@ -411,6 +418,7 @@ internal sealed class SoakRun : IDisposable
             }
         }
 
-        static double Lived(SampleHistory history) => history.Samples.Count == 0 ? 0 : history.Samples[^1].Seconds - history.Samples[0].Seconds;
+        static double Lived(SampleHistory history) =>
+            history.Samples.Count == 0 ? 0 : history.Samples[^1].Seconds - history.Samples[0].Seconds;
     }
 }

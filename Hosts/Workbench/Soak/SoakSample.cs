@@ -17,7 +17,9 @@ internal sealed record SoakSample(
     long Rss, long Heap, int Threads, int Handles, int Outbound, int Inbound, int Endpoints, long Messages, long Bytes)
 {
     /// <summary>The columns of <see cref="ToCsv"/>. Round trips are to the nodes in their order, and empty if unknown.</summary>
-    public const string Columns = "seconds,node,incarnation,quiet,rss,heap,threads,handles,outbound,inbound,endpoints,messages,bytes,messages_per_second,bytes_per_second,rtt0_us,rtt1_us,rtt2_us";
+    public const string Columns =
+        "seconds,node,incarnation,quiet,rss,heap,threads,handles,outbound,inbound,endpoints,"
+        + "messages,bytes,messages_per_second,bytes_per_second,rtt0_us,rtt1_us,rtt2_us";
 
     // A process that was stopped reports two samples at once when it continues. They give no rate.
     private const double ShortestInterval = 0.5;

@@ -20,7 +20,8 @@ internal static class TcpCopy
         connection.Write(BitConverter.GetBytes(paths.Length));
         foreach (var path in paths)
         {
-            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0, FileOptions.SequentialScan);
+            using var file = new FileStream(
+                path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0, FileOptions.SequentialScan);
             connection.Write(BitConverter.GetBytes(file.Length));
             Copy(file, connection, file.Length, block, hash);
         }

@@ -11,7 +11,9 @@ internal sealed class AckDelayRule(RttEstimator rtt, LossDetector loss)
     /// <summary>The number of such datagrams that one acknowledgement may cover.</summary>
     public const int Threshold = 64;
 
-    /// <summary>The requested delay on a path without recent loss. If the last datagram is lost, it is repeated so much later.</summary>
+    /// <summary>
+    /// The requested delay on a path without recent loss. If the last datagram is lost, it is repeated so much later.
+    /// </summary>
     public const long Usual = 32 * MonotonicNanos.PerMillisecond;
 
     /// <summary>The most bytes that wait for such an acknowledgement: a quarter of the smallest send queue.</summary>

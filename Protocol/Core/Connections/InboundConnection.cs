@@ -275,8 +275,8 @@ internal sealed class InboundConnection
     public void FlushAcknowledgements(MonotonicNanos now) => _acks.Flush();
 
     /// <summary>
-    /// Says whether this node's own datagrams fail to arrive over the flow of this connection. The dialer hears of a change at once.
-    /// Each acknowledgement repeats the state, because any of them may be lost.
+    /// Says whether this node's own datagrams fail to arrive over the flow of this connection.
+    /// The dialer hears of a change at once. Each acknowledgement repeats the state, because any of them may be lost.
     /// </summary>
     public void ReportFlow(bool isStuck)
     {

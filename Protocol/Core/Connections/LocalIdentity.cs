@@ -31,5 +31,6 @@ internal sealed record LocalIdentity(ulong Uid, string ClusterId, string NodeNam
 
     /// <summary>What a listener says about itself in a Retry or Welcome.</summary>
     public (byte[] Address, byte[] System) EncodeNames() =>
-        (Encoding.UTF8.GetBytes(Address), WireText.Truncate(Encoding.UTF8.GetBytes(System), WireText.MaximumShortLength).ToArray());
+        (Encoding.UTF8.GetBytes(Address),
+            WireText.Truncate(Encoding.UTF8.GetBytes(System), WireText.MaximumShortLength).ToArray());
 }

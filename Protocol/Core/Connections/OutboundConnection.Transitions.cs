@@ -152,7 +152,10 @@ internal sealed partial class OutboundConnection
             _session.OnPathChanged(_knownDatagramSize, now);
         _parameters = new(LocalConnectionId, parameters.Uid, parameters.Features);
         if (isRestart)
-            _events.Enqueue(new ConnectionEvent { Kind = ConnectionEventKind.Restarted, OldUid = previous, PeerUid = parameters.Uid });
+        {
+            _events.Enqueue(
+                new ConnectionEvent { Kind = ConnectionEventKind.Restarted, OldUid = previous, PeerUid = parameters.Uid });
+        }
         _events.Enqueue(new ConnectionEvent
         {
             Kind = ConnectionEventKind.Connected,

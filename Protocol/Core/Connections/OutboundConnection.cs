@@ -95,8 +95,9 @@ internal sealed partial class OutboundConnection
     public Func<ulong, bool>? Refuses { get; init; }
 
     /// <summary>
-    /// Takes messages out of a list that no process has received: the peer's last one had ended before they were sent. Called when another process has
-    /// answered, before messages for that one are accepted. What remains in the list is reported as undelivered. The owner sets it.
+    /// Takes messages out of a list that no process has received: the peer's last one had ended before they were sent. Called
+    /// when another process has answered, before messages for that one are accepted. What remains in the list is reported as
+    /// undelivered. The owner sets it.
     /// </summary>
     public Action<List<(int Lane, byte[] Message)>>? TakesBack { get; set; }
 
@@ -119,10 +120,14 @@ internal sealed partial class OutboundConnection
     /// <summary>Whether the peer is on this machine. It applies to later connections. The owner sets it.</summary>
     public bool IsSameMachine { get; set; }
 
-    /// <summary>Whether the owner has no socket for datagrams. Those that are due then need no timeout. The owner sets it.</summary>
+    /// <summary>
+    /// Whether the owner has no socket for datagrams. Those that are due then need no timeout. The owner sets it.
+    /// </summary>
     public bool IsMuted { get; set; }
 
-    /// <summary>Whether the owner's socket for UDP gives several datagrams to the system as one batch. The owner sets it.</summary>
+    /// <summary>
+    /// Whether the owner's socket for UDP gives several datagrams to the system as one batch. The owner sets it.
+    /// </summary>
     public bool HasBatches { get; set; }
 
     /// <summary>Whether the datagram that was polled last must not be a part of a batch.</summary>
@@ -137,7 +142,9 @@ internal sealed partial class OutboundConnection
     /// <summary>The state of the connection. Any thread.</summary>
     public OutboundState State => _state;
 
-    /// <summary>Whether it exchanges datagrams now. It doesn't before the first dial, during a back-off, and after its end.</summary>
+    /// <summary>
+    /// Whether it exchanges datagrams now. It doesn't before the first dial, during a back-off, and after its end.
+    /// </summary>
     public bool NeedsSocket => _state is not (OutboundState.Idle or OutboundState.BackingOff or OutboundState.Closed);
 
     /// <summary>Why new messages are refused; null if they are accepted. Any thread.</summary>
@@ -330,8 +337,8 @@ internal sealed partial class OutboundConnection
     }
 
     /// <summary>
-    /// Whether the owner must call <see cref="OnPeerDialed"/> and <see cref="Verify"/>, because an incarnation has connected to this node that
-    /// advertises the peer's address. It may have replaced the peer, or the address may be false. Thread-safe.
+    /// Whether the owner must call <see cref="OnPeerDialed"/> and <see cref="Verify"/>, because an incarnation has connected to
+    /// this node that advertises the peer's address. It may have replaced the peer, or the address may be false. Thread-safe.
     /// </summary>
     /// <param name="uid">The incarnation.</param>
     public bool IsInDoubt(ulong uid) => RemoteUid != uid || !IsPathValidated || Refusal is not null;
@@ -414,9 +421,12 @@ internal sealed partial class OutboundConnection
 
     /// <summary>Whether there is no connection, the peer's port has refused, or its response is long overdue.</summary>
     /// <param name="now">The current time.</param>
-    public bool IsOverdue(MonotonicNanos now) => _session is not { } session || _refusals.HasRefused || now.Value >= session.OverdueAt;
+    public bool IsOverdue(MonotonicNanos now) =>
+        _session is not { } session || _refusals.HasRefused || now.Value >= session.OverdueAt;
 
-    /// <summary>Since when data doesn't arrive, and when it is long overdue; <see cref="Deadline.Never"/>: it does arrive.</summary>
+    /// <summary>
+    /// Since when data doesn't arrive, and when it is long overdue; <see cref="Deadline.Never"/>: it does arrive.
+    /// </summary>
     /// <remarks>The peer's data counts, too, if it uses the flow of this connection. Only this end can move that flow.</remarks>
     public (long Since, long OverdueAt) Undelivered
     {

@@ -1,8 +1,8 @@
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// Raises an event when a send queue reaches a watermark. After a message was refused because the queue was full, both events follow,
-/// however soon the queue has room again.
+/// Raises an event when a send queue reaches a watermark. After a message was refused because the queue was full, both events
+/// follow, however soon the queue has room again.
 /// </summary>
 internal sealed class QueueWatch
 {

@@ -1,8 +1,9 @@
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// Decides when a connection over a flow believes a Reset. A NAT may have given the flow's port to another process, and all processes
-/// that claim one address compute the same token. So the peer must first answer a Hello, and then the Reset must come again.
+/// Decides when a connection over a flow believes a Reset. A NAT may have given the flow's port to another process, and all
+/// processes that claim one address compute the same token. So the peer must first answer a Hello, and then the Reset must come
+/// again.
 /// </summary>
 internal struct ResetCheck
 {

@@ -141,8 +141,8 @@ internal sealed class SendSession
     public long UnansweredSince { get; private set; } = Deadline.Never;
 
     /// <summary>
-    /// Whether a Reset that arrives now shows that no process has received what isn't acknowledged. It answers one of the datagrams since the last
-    /// response. If they were sent within a short time, the peer had ended before the first of them.
+    /// Whether a Reset that arrives now shows that no process has received what isn't acknowledged. It answers one of the
+    /// datagrams since the last response. If they were sent within a short time, the peer had ended before the first of them.
     /// </summary>
     public bool IsUnread => _wasCaughtUp && _lastSent - UnansweredSince < ReplacementTime;
 
@@ -159,7 +159,8 @@ internal sealed class SendSession
         _blocked.Due,
         _pacedUntil,
         _mtu.NextTimeout,
-        // While the connection is suspended, CLOSE is sent with the next probe. While too many datagrams are under way, it waits for one of them.
+        // While the connection is suspended, CLOSE is sent with the next probe. While too many datagrams are under way, it waits
+        // for one of them.
         IsSuspended || !_loss.HasRoom ? Deadline.Never : _closeAt);
 
     /// <summary>When no response will have come for three probe timeouts, or <see cref="Deadline.Never"/>.</summary>
@@ -493,7 +494,8 @@ internal sealed class SendSession
         if (Congestion.IsRecovering || now < Congestion.ResumesAt || _escalation.Step > PathStep.Batches)
             return 0;
         ExpectResponse(now);
-        var writer = new DatagramWriter(target[..size], null, Parameters.ConnectionId, (ulong)_loss.NextNumber, Parameters.Protection);
+        var writer = new DatagramWriter(
+            target[..size], null, Parameters.ConnectionId, (ulong)_loss.NextNumber, Parameters.Protection);
         writer.TryPing();
         writer.TryPadding(writer.Remaining);
         var packet = new SentPacket

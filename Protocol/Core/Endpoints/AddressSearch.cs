@@ -1,10 +1,12 @@
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// Decides when the address of a peer is looked up again, and when another local socket is tried, while the peer doesn't answer. Pure, like
-/// <see cref="PeerRoute"/>.
+/// Decides when the address of a peer is looked up again, and when another local socket is tried, while the peer doesn't answer.
+/// Pure, like <see cref="PeerRoute"/>.
 /// </summary>
-/// <param name="isName">Whether the peer has a host name. Without one, a lookup takes no time and always has the same result.</param>
+/// <param name="isName">
+/// Whether the peer has a host name. Without one, a lookup takes no time and always has the same result.
+/// </param>
 internal sealed class AddressSearch(bool isName)
 {
     private const long LookupInterval = MonotonicNanos.PerSecond;
@@ -32,7 +34,9 @@ internal sealed class AddressSearch(bool isName)
 
     public bool IsName => isName;
 
-    /// <summary>Whether the next result of a lookup should be used with another socket, even if the address is the same.</summary>
+    /// <summary>
+    /// Whether the next result of a lookup should be used with another socket, even if the address is the same.
+    /// </summary>
     public bool IsSocketOld { get; private set; }
 
     /// <summary>Decides what to do now. Call it in each turn of the owner, and <see cref="OnFound"/> after each lookup.</summary>
@@ -40,7 +44,9 @@ internal sealed class AddressSearch(bool isName)
     /// <param name="hasSocket">Whether there is a socket.</param>
     /// <param name="isBroken">Whether the socket can't be used any more.</param>
     /// <param name="now">The current time.</param>
-    /// <returns>Null: nothing. Otherwise look up the address, and true: choose another one than the current one if the peer has several.</returns>
+    /// <returns>
+    /// Null: nothing. Otherwise look up the address, and true: choose another one than the current one if the peer has several.
+    /// </returns>
     public bool? Poll(OutboundConnection connection, bool hasSocket, bool isBroken, MonotonicNanos now)
     {
         _hasAnswered |= connection.RemoteConnectionId != 0;
@@ -76,8 +82,8 @@ internal sealed class AddressSearch(bool isName)
     }
 
     /// <summary>
-    /// Whether datagrams must wait for the address. The answers to those sent before would be lost with the socket. If a name server doesn't respond, the
-    /// last known address has to do.
+    /// Whether datagrams must wait for the address. The answers to those sent before would be lost with the socket. If a name
+    /// server doesn't respond, the last known address has to do.
     /// </summary>
     public bool MustWait(MonotonicNanos now) => _awaitsName && !IsDue(now);
 
@@ -86,7 +92,9 @@ internal sealed class AddressSearch(bool isName)
         : IsDue(now) ? Deadline.Never
         : _lookedUpAt + LookupInterval;
 
-    /// <summary>A lookup has ended, with or without a result. However long it took, datagrams get time for an answer before the next one.</summary>
+    /// <summary>
+    /// A lookup has ended, with or without a result. However long it took, datagrams get time for an answer before the next one.
+    /// </summary>
     public void OnFound(OutboundConnection connection, MonotonicNanos now)
     {
         _lookedUpAt = now.Value;
@@ -105,7 +113,9 @@ internal sealed class AddressSearch(bool isName)
     /// <summary>Another process answers at the current address. The next turn looks up the address again.</summary>
     public void OnMisdirected() => _lookedUpAt -= LookupInterval;
 
-    /// <summary>Datagrams use the second path. When they return to UDP, a new search begins, with the address that has answered.</summary>
+    /// <summary>
+    /// Datagrams use the second path. When they return to UDP, a new search begins, with the address that has answered.
+    /// </summary>
     public void OnSecondPath() => _isSearching = false;
 
     /// <summary>There is another socket.</summary>

@@ -20,8 +20,8 @@ internal readonly struct ClaimRule(long silence)
     public const long DialTimeout = 2 * PeerRoute.DialGrace;
 
     /// <summary>
-    /// Whether a process may get the messages that only name its address, before those that have connected later. That isn't known
-    /// until it is heard again, because one of them may be its successor.
+    /// Whether a process may get the messages that only name its address, before those that have connected later. That isn't
+    /// known until it is heard again, because one of them may be its successor.
     /// </summary>
     /// <param name="first">The process.</param>
     /// <param name="newestSince">When the last of them has first connected.</param>
@@ -38,7 +38,9 @@ internal readonly struct ClaimRule(long silence)
         return claim.HadFlow ? ProcessWay.Nowhere : ProcessWay.Address;
     }
 
-    /// <summary>A process that had the address has probably ended if the address no longer leads to it. It must show that it runs.</summary>
+    /// <summary>
+    /// A process that had the address has probably ended if the address no longer leads to it. It must show that it runs.
+    /// </summary>
     /// <param name="claim">The process.</param>
     /// <param name="since">Since when the address hasn't led to it.</param>
     /// <param name="now">The current time.</param>

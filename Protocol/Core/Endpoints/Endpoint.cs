@@ -48,10 +48,14 @@ internal sealed class Endpoint<TLink, TInbound>(
     /// <summary>Whether the cluster has removed an incarnation that this node refuses.</summary>
     public Func<HelloInfo, bool> WasRemoved { get; init; } = _ => false;
 
-    /// <summary>Returns null if an address that a peer dialed, "host:port", can be this node's. Otherwise this node's address.</summary>
+    /// <summary>
+    /// Returns null if an address that a peer dialed, "host:port", can be this node's. Otherwise this node's address.
+    /// </summary>
     public Func<string, string?> FindOtherAddress { get; init; } = _ => null;
 
-    /// <summary>Whether messages that name an address, "host:port", are for this node. Other ways to reach it don't count.</summary>
+    /// <summary>
+    /// Whether messages that name an address, "host:port", are for this node. Other ways to reach it don't count.
+    /// </summary>
     public Func<string, bool> HasAddress { get; init; } = address => address == identity.Address;
 
     /// <summary>

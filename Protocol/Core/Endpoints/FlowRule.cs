@@ -1,7 +1,8 @@
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// Decides when a connection takes the flow that its peer has opened, because the peer's address doesn't answer. Pure. Nanoseconds.
+/// Decides when a connection takes the flow that its peer has opened, because the peer's address doesn't answer. Pure.
+/// Nanoseconds.
 /// </summary>
 internal sealed class FlowRule
 {
@@ -20,15 +21,23 @@ internal sealed class FlowRule
     /// </summary>
     public bool MayRun { get; private set; }
 
-    /// <summary>Whether the process has just been heard for the first time. An outage may have ended, so its address is asked again.</summary>
+    /// <summary>
+    /// Whether the process has just been heard for the first time. An outage may have ended, so its address is asked again.
+    /// </summary>
     public bool IsNewlyHeard { get; private set; }
 
     /// <summary>Call it in each turn.</summary>
     /// <param name="heardAt">When the flow's last datagram arrived. Null: there is no flow, or the address answers.</param>
-    /// <param name="isPortOpen">Whether the TCP port has accepted a connection. It may be a proxy's, so that only doubles the time.</param>
+    /// <param name="isPortOpen">
+    /// Whether the TCP port has accepted a connection. It may be a proxy's, so that only doubles the time.
+    /// </param>
     /// <param name="now">The current time.</param>
-    /// <param name="isConnected">Whether the address has worked, so that TCP is tried early. Callers then wait for their answers.</param>
-    /// <param name="rtt">The round trip. TCP gets its time first, because a flow over UDP may have the same fault as the address.</param>
+    /// <param name="isConnected">
+    /// Whether the address has worked, so that TCP is tried early. Callers then wait for their answers.
+    /// </param>
+    /// <param name="rtt">
+    /// The round trip. TCP gets its time first, because a flow over UDP may have the same fault as the address.
+    /// </param>
     public bool IsDue(long? heardAt, bool isPortOpen, long now, bool isConnected, long rtt = 0)
     {
         _since = heardAt is null ? null : _since ?? now;

@@ -44,21 +44,24 @@ internal interface ISecondPath
 /// </summary>
 /// <remarks>
 /// <list type="number">
-/// <item><b>Name and socket.</b> While the peer doesn't answer, <see cref="Search"/> repeats lookups and replaces the socket.</item>
+/// <item>
+/// <b>Name and socket.</b> While the peer doesn't answer, <see cref="Search"/> repeats lookups and replaces the socket.
+/// </item>
 /// <item><b>Handshake.</b> The connection sends Hellos over UDP until the peer answers.</item>
 /// <item><b>Silence.</b> <see cref="PeerSilence"/> counts the time without an answer. Pauses of this node don't count.</item>
 /// <item>
-/// <b>The second path is tried</b> beside UDP after 1 s without a first answer (200 ms for Akka's messages). A connected peer gets
-/// 0.5 s for data that doesn't arrive (<see cref="LossEscalation"/>). The path is tried at once if this node has no UDP, or if the peer has
-/// just dialed over TCP. The same holds if the UDP port of a peer that isn't on UDP yet is closed. <see cref="PeerRoute"/> has these times.
+/// <b>The second path is tried</b> beside UDP after 1 s without a first answer (200 ms for Akka's messages). A connected peer
+/// gets 0.5 s for data that doesn't arrive (<see cref="LossEscalation"/>). The path is tried at once if this node has no UDP, or
+/// if the peer has just dialed over TCP. The same holds if the UDP port of a peer that isn't on UDP yet is closed.
+/// <see cref="PeerRoute"/> has these times.
 /// </item>
 /// <item>
-/// <b>The peer changes to TCP</b> if it answers there, and still not over UDP. One that has answered over UDP before may only have
-/// paused, so it first gets one more Hello and 200 ms. The setting <c>path = udp</c> forbids the change.
+/// <b>The peer changes to TCP</b> if it answers there, and still not over UDP. One that has answered over UDP before may only
+/// have paused, so it first gets one more Hello and 200 ms. The setting <c>path = udp</c> forbids the change.
 /// </item>
 /// <item>
-/// <b>It returns to UDP</b> when it answers one of the probes, which are sent every 5 s, or when TCP fails. After a repeated failure, probes
-/// only count after a <see cref="PathBackoff"/>.
+/// <b>It returns to UDP</b> when it answers one of the probes, which are sent every 5 s, or when TCP fails. After a repeated
+/// failure, probes only count after a <see cref="PathBackoff"/>.
 /// </item>
 /// <item>
 /// <b>While UDP works</b>, <see cref="PathChoice"/> may give the data to TCP. The route stays on UDP, with the handshakes and
@@ -86,7 +89,9 @@ internal sealed class PeerDialing(PeerRoute route, ISecondPath second, bool isNa
     /// <summary>The last turn in which the connection has accepted a datagram of any type.</summary>
     public MonotonicNanos? AnsweredAt { get; private set; }
 
-    /// <summary>Whether the peer has last answered over TCP. Its closed UDP port then doesn't show that it has ended. Any thread.</summary>
+    /// <summary>
+    /// Whether the peer has last answered over TCP. Its closed UDP port then doesn't show that it has ended. Any thread.
+    /// </summary>
     public bool NeedsTcp { get; private set; }
 
     /// <summary>A turn begins.</summary>

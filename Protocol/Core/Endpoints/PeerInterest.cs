@@ -22,7 +22,9 @@ internal interface IPeerUse
     /// <summary>Whether the peer has answered over the flow of this connection. It may send more at any time.</summary>
     bool CarriesAnswers => false;
 
-    /// <summary>Whether the application has a channel to the peer, so that it should be connected as soon as it returns.</summary>
+    /// <summary>
+    /// Whether the application has a channel to the peer, so that it should be connected as soon as it returns.
+    /// </summary>
     bool IsKept { get; }
 
     /// <summary>Whether messages wait for the peer outside the connection.</summary>
@@ -38,12 +40,16 @@ internal interface IPeerUse
     bool IsAwaited => false;
 }
 
-/// <summary>Decides how long the connection to a peer is kept: as long as somebody wants it. Pure, like <see cref="PeerRoute"/>.</summary>
+/// <summary>
+/// Decides how long the connection to a peer is kept: as long as somebody wants it. Pure, like <see cref="PeerRoute"/>.
+/// </summary>
 /// <param name="idleTimeout">How long an unused connection stays open, in nanoseconds.</param>
 /// <param name="now">The current time.</param>
 internal sealed class PeerInterest(long idleTimeout, MonotonicNanos now)
 {
-    /// <summary>How long a peer that doesn't answer is kept for the application's channels. Most nodes are replaced sooner.</summary>
+    /// <summary>
+    /// How long a peer that doesn't answer is kept for the application's channels. Most nodes are replaced sooner.
+    /// </summary>
     public const long KeptFor = 600 * MonotonicNanos.PerSecond;
 
     private long _usedAt = now.Value;

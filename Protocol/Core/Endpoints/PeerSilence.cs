@@ -11,10 +11,14 @@ internal sealed class PeerSilence(MonotonicNanos now)
     private long _reported = Deadline.Never;
     private long _answerTime;
 
-    /// <summary>When the silence of a peer that doesn't answer has begun. It moves forward by the time that doesn't count.</summary>
+    /// <summary>
+    /// When the silence of a peer that doesn't answer has begun. It moves forward by the time that doesn't count.
+    /// </summary>
     public long Since { get; private set; } = now.Value;
 
-    /// <summary>The same for the oldest datagram that a connected peer hasn't answered; <see cref="Deadline.Never"/>: none.</summary>
+    /// <summary>
+    /// The same for the oldest datagram that a connected peer hasn't answered; <see cref="Deadline.Never"/>: none.
+    /// </summary>
     public long UnansweredSince { get; private set; } = Deadline.Never;
 
     /// <summary>When the answer to that datagram is long overdue.</summary>

@@ -29,15 +29,17 @@ internal interface ISender : IPeerUse
     {
     }
 
-    /// <summary>The connection is about to check whether an incarnation has replaced the peer. Only the simulator needs it.</summary>
+    /// <summary>
+    /// The connection is about to check whether an incarnation has replaced the peer. Only the simulator needs it.
+    /// </summary>
     void OnVerify(ulong uid)
     {
     }
 }
 
 /// <summary>
-/// The order of the work for one peer, and the requests that wait for the next turn. Pure. Any thread may make a request, and must
-/// then wake the sender.
+/// The order of the work for one peer, and the requests that wait for the next turn. Pure. Any thread may make a request, and
+/// must then wake the sender.
 /// </summary>
 /// <param name="owner">Held during each turn.</param>
 /// <param name="dialing">Chooses the path.</param>

@@ -13,7 +13,8 @@ internal enum RouteState : byte
     AskedOnSecondPath,
 
     /// <summary>
-    /// The peer uses this transport now, but earlier messages may still be on their way through Akka's own remoting. Later ones wait for them.
+    /// The peer uses this transport now, but earlier messages may still be on their way through Akka's own remoting. Later ones
+    /// wait for them.
     /// </summary>
     Settling,
 

@@ -3,8 +3,8 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// Recognizes nodes before 0.9.0, which get no connection. Up to 0.5.0, they have version 1 of the wire. Later ones have version 2,
-/// but not the field <see cref="HandshakeField.Features"/>.
+/// Recognizes nodes before 0.9.0, which get no connection. Up to 0.5.0, they have version 1 of the wire. Later ones have version
+/// 2, but not the field <see cref="HandshakeField.Features"/>.
 /// </summary>
 internal static class OldRelease
 {

@@ -144,7 +144,8 @@ internal sealed class ByteLog
     /// <param name="further">See <see cref="OutboundMessage.FurtherMessages"/>.</param>
     /// <returns>Accepted, BackPressured, TooLarge, Closed or StaleEpoch.</returns>
     public SendResult Append(
-        ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlyMemory<byte> borrowed, ulong epoch, out bool crossedHighWatermark,
+        ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlyMemory<byte> borrowed,
+        ulong epoch, out bool crossedHighWatermark,
         long revision = 0, bool isOverhead = false, int further = 0)
     {
         var length = (long)head.Length + body.Length + borrowed.Length;
@@ -225,7 +226,9 @@ internal sealed class ByteLog
         }
     }
 
-    /// <summary>Refuses messages that were written for an earlier <see cref="Revision"/>, within the same epoch. Any thread.</summary>
+    /// <summary>
+    /// Refuses messages that were written for an earlier <see cref="Revision"/>, within the same epoch. Any thread.
+    /// </summary>
     /// <returns>The offset before which all such messages are.</returns>
     public long Revise()
     {
@@ -403,8 +406,11 @@ internal sealed class ByteLog
             var tail = Volatile.Read(ref _tail);
             var state = tail.State;
             var queued = tail.Start + state.Used - Volatile.Read(ref _freed);
-            if ((epoch != 0 && epoch != tail.Epoch) || payload > tail.MaximumMessageSize || !state.HasRoom(size, header, tail.Capacity))
+            if ((epoch != 0 && epoch != tail.Epoch) || payload > tail.MaximumMessageSize
+                || !state.HasRoom(size, header, tail.Capacity))
+            {
                 return null;
+            }
             if (IsOutdated(revision))
                 return SendResult.StaleEpoch;
             if (queued >= _capacity)

@@ -102,7 +102,10 @@ internal sealed class LaneSender(int lane, ByteLog log)
     public void FindNewData()
     {
         if (_readable - _next < Datagram.MaximumSize)
-            _readable = Math.Min(log.FindReadableEnd(_base + _next + Datagram.MaximumSize), _held?.Offset ?? long.MaxValue) - _base;
+        {
+            _readable = Math.Min(log.FindReadableEnd(_base + _next + Datagram.MaximumSize), _held?.Offset ?? long.MaxValue)
+                - _base;
+        }
     }
 
     /// <summary>Holds messages that are accepted from now on. They can't require the current epoch.</summary>

@@ -2,7 +2,9 @@ using System.Numerics;
 
 namespace ActorUdp.Protocol;
 
-/// <summary>Some of the ordinary lanes, counted from 0. Most lanes are idle, and work for each datagram must not visit them.</summary>
+/// <summary>
+/// Some of the ordinary lanes, counted from 0. Most lanes are idle, and work for each datagram must not visit them.
+/// </summary>
 internal struct LaneSet
 {
     private ulong _bits;

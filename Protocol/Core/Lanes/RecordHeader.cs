@@ -39,7 +39,8 @@ internal static class RecordHeader
     /// <param name="payload">The size of the message in bytes.</param>
     /// <param name="head">The first part of the message.</param>
     /// <param name="body">The second part, or empty if it isn't in the record.</param>
-    public static void WriteRecordAfterFirstByte(Span<byte> record, int header, int payload, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body)
+    public static void WriteRecordAfterFirstByte(
+        Span<byte> record, int header, int payload, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body)
     {
         WriteAfterFirstByte(record, header, payload);
         head.CopyTo(record[header..]);

@@ -31,7 +31,8 @@ internal sealed class SendLanes : IRecoverySink
         Memory = new((settings.Memory ?? MemoryBudget.Unlimited()).Sending);
         for (var lane = 0; lane < _streams.Length; lane++)
         {
-            Logs[lane] = new ByteLog(settings.SendQueueOf(lane), settings.HighWatermark, settings.MaximumMessageSizeOf(lane), Memory)
+            Logs[lane] = new ByteLog(
+                settings.SendQueueOf(lane), settings.HighWatermark, settings.MaximumMessageSizeOf(lane), Memory)
             {
                 IsUrgent = lane == LaneIds.Control,
             };

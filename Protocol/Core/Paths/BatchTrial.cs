@@ -37,7 +37,8 @@ internal sealed class BatchTrial(ulong seed)
     private const int RestFactor = 16;
     private const long LongestRest = 5 * MonotonicNanos.PerSecond;
 
-    // A trial says nothing about a later fault, or one that another fault has hidden. So a rest also ends with so many damaged batches.
+    // A trial says nothing about a later fault, or one that another fault has hidden.
+    // So a rest also ends with so many damaged batches.
     private const int DamagedInRest = 2 * RestFactor;
 
     private readonly PathBackoff _wait = new();

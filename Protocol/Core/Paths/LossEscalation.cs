@@ -9,7 +9,9 @@ internal enum PathStep
     /// <summary>Single datagrams of the size that the handshake has confirmed.</summary>
     Smallest,
 
-    /// <summary>The same, but the peer counts as silent, whatever else it answers. So the <see cref="PeerRoute"/> tries TCP.</summary>
+    /// <summary>
+    /// The same, but the peer counts as silent, whatever else it answers. So the <see cref="PeerRoute"/> tries TCP.
+    /// </summary>
     OtherPath,
 }
 
@@ -37,7 +39,9 @@ internal sealed class LossEscalation(SendLanes lanes)
         _ => PathStep.OtherPath,
     };
 
-    /// <summary>When data was sent that hasn't arrived in any way over this path; <see cref="Deadline.Never"/>: there is none.</summary>
+    /// <summary>
+    /// When data was sent that hasn't arrived in any way over this path; <see cref="Deadline.Never"/>: there is none.
+    /// </summary>
     public long StuckSince => Step == PathStep.OtherPath ? _sentAt : Deadline.Never;
 
     private int Losses => _losses > 0 && lanes[_lane].FirstMissing == _offset ? _losses : 0;

@@ -4,14 +4,17 @@ namespace ActorUdp.Protocol;
 
 /// <summary>
 /// Decides when to acknowledge: immediately after a gap, a reordered packet, a pause, or a number of packets; at the end of a
-/// batch if the dialer's threshold is reached; otherwise after the maximum delay, or the one that the dialer requests. Nanoseconds.
+/// batch if the dialer's threshold is reached; otherwise after the maximum delay, or the one that the dialer requests.
+/// Nanoseconds.
 /// </summary>
 internal sealed class AckSchedule(int maximumPackets, long maximumDelay)
 {
     /// <summary>After a gap, this many packets use the lowest threshold, because three later packets prove a loss.</summary>
     private const int PacketsAfterGap = 4;
 
-    /// <summary>A packet without a requested delay after such a pause is usually alone. Waiting would only cost a wake-up.</summary>
+    /// <summary>
+    /// A packet without a requested delay after such a pause is usually alone. Waiting would only cost a wake-up.
+    /// </summary>
     private const long Pause = AckDelayRule.Usual;
 
     /// <summary>Packets that request a delay are small, so this many times as many may wait.</summary>

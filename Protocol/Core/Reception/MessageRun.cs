@@ -19,7 +19,8 @@ internal ref struct MessageRun(ReadOnlySpan<byte> records, int maximumMessage)
     public bool TryNext(out ReadOnlySpan<byte> message)
     {
         var rest = _records[Position..];
-        if (!VarInt.TryRead(rest, out var length, out var header) || length > (ulong)Math.Min(rest.Length - header, maximumMessage))
+        if (!VarInt.TryRead(rest, out var length, out var header)
+            || length > (ulong)Math.Min(rest.Length - header, maximumMessage))
         {
             message = default;
             return false;

@@ -75,7 +75,9 @@ internal sealed class ReceiveLanes
 
     public long Delivered { get; private set; }
 
-    /// <summary>Whether anything has arrived since the last empty poll, other than parts of messages that remain incomplete.</summary>
+    /// <summary>
+    /// Whether anything has arrived since the last empty poll, other than parts of messages that remain incomplete.
+    /// </summary>
     public bool HasNews => _hasNews || !_unreliable.IsEmpty;
 
     public LaneReassembly this[int lane] => _streams[lane];

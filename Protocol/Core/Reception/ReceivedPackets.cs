@@ -33,7 +33,9 @@ internal sealed class ReceivedPackets
         }
     }
 
-    /// <summary>The ranges in descending order, as in an ACK frame. Valid until the next call on this thread, for any connection.</summary>
+    /// <summary>
+    /// The ranges in descending order, as in an ACK frame. Valid until the next call on this thread, for any connection.
+    /// </summary>
     public ReadOnlySpan<AckRange> ToRanges()
     {
         var ranges = _ranges ??= new AckRange[AckFrame.MaximumRanges];

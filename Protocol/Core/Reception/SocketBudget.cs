@@ -19,7 +19,9 @@ internal sealed class SocketBudget(long buffer)
     /// <summary>Connections that transfer within this time meet in the buffer, if the receiver waits for a processor.</summary>
     private const long Period = 10 * MonotonicNanos.PerMillisecond;
 
-    /// <summary>Without an overflow, the total doubles in this time. A peak in the number of senders is remembered for as long.</summary>
+    /// <summary>
+    /// Without an overflow, the total doubles in this time. A peak in the number of senders is remembered for as long.
+    /// </summary>
     private const long Memory = 10 * MonotonicNanos.PerSecond;
 
     /// <summary>After so many doublings, the total limits nobody.</summary>
@@ -27,13 +29,17 @@ internal sealed class SocketBudget(long buffer)
 
     private const double Reduction = 0.85;
 
-    /// <summary>A single datagram of Ethernet costs up to twice its size. Further overflows have causes that a budget can't end.</summary>
+    /// <summary>
+    /// A single datagram of Ethernet costs up to twice its size. Further overflows have causes that a budget can't end.
+    /// </summary>
     private const double LeastPart = 0.5;
 
     /// <summary>What one system call sends at most.</summary>
     private const long Batch = 1 << 16;
 
-    /// <summary>All extra shares together, as a multiple of the buffer. More causes overflows, and saves no time (gather).</summary>
+    /// <summary>
+    /// All extra shares together, as a multiple of the buffer. More causes overflows, and saves no time (gather).
+    /// </summary>
     private const double ExtraBuffers = 1.5;
 
     private long _overflows;
@@ -81,8 +87,8 @@ internal sealed class SocketBudget(long buffer)
     }
 
     /// <summary>
-    /// A small flight costs both nodes nearly as much as a whole batch. So some of many senders may fill their shares up to a batch.
-    /// They begin one after the other, while the receiver runs and empties the buffer.
+    /// A small flight costs both nodes nearly as much as a whole batch. So some of many senders may fill their shares up to a
+    /// batch. They begin one after the other, while the receiver runs and empties the buffer.
     /// </summary>
     private void GrantExtra(ref Usage usage, long missing)
     {

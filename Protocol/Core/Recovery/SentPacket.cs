@@ -46,7 +46,9 @@ internal struct SentPacket
     /// <summary>Whether it was sent while lost data waited. Such data goes first.</summary>
     public bool IsRepair;
 
-    /// <summary>Whether it was sent together with the packet before it, and is at most as large. Both fit into one batch.</summary>
+    /// <summary>
+    /// Whether it was sent together with the packet before it, and is at most as large. Both fit into one batch.
+    /// </summary>
     public bool JoinsBurst;
 
     public BurstKind Burst;

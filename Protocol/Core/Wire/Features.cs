@@ -1,8 +1,9 @@
 namespace ActorUdp.Protocol.Wire;
 
 /// <summary>
-/// What a node understands. A Welcome has a byte for the lowest eight bits, and <see cref="HandshakeField.Features"/> has the others
-/// (docs/internals/wire.md). Only bits that depend on settings are tested here. Nodes of 0.9.0 test all, so all are announced.
+/// What a node understands. A Welcome has a byte for the lowest eight bits, and <see cref="HandshakeField.Features"/> has the
+/// others (docs/internals/wire.md). Only bits that depend on settings are tested here.
+/// Nodes of 0.9.0 test all, so all are announced.
 /// </summary>
 [Flags]
 internal enum Features
@@ -47,7 +48,9 @@ internal enum Features
     /// <summary>In a Hello: the dialer tries its second path while it gets the FLOW_STUCK frame.</summary>
     SecondPathRequest = 0x800,
 
-    /// <summary>The listener's node asks the proxies of a singleton to hold their messages just before it stops that singleton.</summary>
+    /// <summary>
+    /// The listener's node asks the proxies of a singleton to hold their messages just before it stops that singleton.
+    /// </summary>
     LateHold = 0x1000,
 
     // 0x2000 must stay clear. Nodes of 0.9.0 would open TCP connections that this version refuses.

@@ -19,9 +19,12 @@ namespace ActorUdp.Protocol.Wire;
 /// Data and Sealed from a dialer: its acknowledgement threshold, a result of <see cref="Wire.AckThreshold.AtMost"/>. Otherwise
 /// the minimum.
 /// </param>
-/// <param name="RequestedAckDelay">Data and Sealed from a dialer: a result of <see cref="Wire.RequestedAckDelay.AtMost"/>. Otherwise 0.</param>
+/// <param name="RequestedAckDelay">
+/// Data and Sealed from a dialer: a result of <see cref="Wire.RequestedAckDelay.AtMost"/>. Otherwise 0.
+/// </param>
 internal readonly record struct PacketHeader(
-    PacketType Type, ulong ConnectionId, ulong PacketNumber, int AckThreshold = Wire.AckThreshold.Minimum, long RequestedAckDelay = 0)
+    PacketType Type, ulong ConnectionId, ulong PacketNumber,
+    int AckThreshold = Wire.AckThreshold.Minimum, long RequestedAckDelay = 0)
 {
     /// <summary>'A', 'U' in memory order.</summary>
     public const ushort Magic = 0x5541;

@@ -18,7 +18,8 @@ internal static class RequestedAckDelay
     public static long AtMost(long time) => OfFlags(ToFlags(time));
 
     /// <summary>Decodes the flags of a header.</summary>
-    internal static long OfFlags(byte flags) => (flags & Mask) == 0 ? 0 : MonotonicNanos.PerMillisecond << ((flags & Mask) >> Shift);
+    internal static long OfFlags(byte flags) =>
+        (flags & Mask) == 0 ? 0 : MonotonicNanos.PerMillisecond << ((flags & Mask) >> Shift);
 
     /// <summary>Encodes a time, rounded down, as flags of a header.</summary>
     internal static byte ToFlags(long time) =>

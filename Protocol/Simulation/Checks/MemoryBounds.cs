@@ -19,7 +19,11 @@ internal static class MemoryBounds
     {
         var settings = link.Node.Settings;
         var stats = link.Connection.Stats;
-        Within(stats.ControlQueuedBytes, settings.ControlSendQueue + Largest(settings, LaneIds.Control), link, "bytes queued on control");
+        Within(
+            stats.ControlQueuedBytes,
+            settings.ControlSendQueue + Largest(settings, LaneIds.Control),
+            link,
+            "bytes queued on control");
         Within(stats.BulkQueuedBytes, settings.BulkSendQueue + Largest(settings, LaneIds.Bulk), link, "bytes queued on bulk");
         Within(
             stats.OrdinaryQueuedBytes,

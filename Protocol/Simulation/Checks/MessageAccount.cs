@@ -111,12 +111,15 @@ internal sealed class MessageAccount
         return ended;
     }
 
-    /// <summary>The sender may send messages of the last connection to another process, so nobody must have received them.</summary>
+    /// <summary>
+    /// The sender may send messages of the last connection to another process, so nobody must have received them.
+    /// </summary>
     public void TakeBack(List<(int Lane, byte[] Message)> unread)
     {
         var lost = _epochs.FindLast(epoch => epoch.Receiver is not null)!;
         var ended = lost.Receiver!.EndedAt;
-        if (_link.Node.World.Ledger.Nodes.Any(next => next.StartedAt >= ended && next.StartedAt - ended < SendSession.ReplacementTime))
+        if (_link.Node.World.Ledger.Nodes.Any(
+            next => next.StartedAt >= ended && next.StartedAt - ended < SendSession.ReplacementTime))
         {
             // No real process is replaced as fast as this.
             return;

@@ -85,7 +85,10 @@ internal sealed class SenderCheck(SenderLink link)
         }
         var account = link.Account;
         if (account.Reported > account.UndeliveredExpected)
-            throw new SimulationException($"{link}: {account.UndeliveredExpected} messages undelivered, {account.Reported} reported");
+        {
+            throw new SimulationException(
+                $"{link}: {account.UndeliveredExpected} messages undelivered, {account.Reported} reported");
+        }
     }
 
     private void CheckGiveUpTimeout(UndeliveredReason reason)

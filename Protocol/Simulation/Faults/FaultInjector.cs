@@ -42,8 +42,11 @@ internal sealed class FaultInjector
         _world.Network.Heal(() => new() { Latency = TimeSpan.FromMilliseconds(0.05 + 0.5 * _random.NextDouble()) });
         foreach (var place in _world.Places)
         {
-            if (place.Node is { } leaving && (leaving.IsShuttingDown || _world.RunningNodes.Any(node => node.Refuses(leaving.Uid))))
+            if (place.Node is { } leaving
+                && (leaving.IsShuttingDown || _world.RunningNodes.Any(node => node.Refuses(leaving.Uid))))
+            {
                 StopNode(place, leaving);
+            }
             if (place.Node is { } node)
             {
                 node.Heal();
@@ -119,7 +122,8 @@ internal sealed class FaultInjector
             if (everywhere || (from == a && to == b))
                 _world.Network.SetConditions(from, to, _world.Scenario.ConditionRanges.DrawConditions(_random));
         }
-        _world.Log($"conditions change {(everywhere ? "on all links" : $"from m{a} to m{b}: {_world.Network.ConditionsOf(a, b)}")}");
+        _world.Log(
+            $"conditions change {(everywhere ? "on all links" : $"from m{a} to m{b}: {_world.Network.ConditionsOf(a, b)}")}");
         return true;
     }
 
@@ -346,7 +350,8 @@ internal sealed class FaultInjector
             case FaultKind.Flood:
                 var (victim, claimed) = Pair();
                 var count = _random.Next(4, 40);
-                _world.Log($"an attacker on m{node.Place.Index} opens {count} connections to m{victim} and advertises m{claimed}");
+                _world.Log(
+                    $"an attacker on m{node.Place.Index} opens {count} connections to m{victim} and advertises m{claimed}");
                 node.Flood(_world.Places[victim].Address, _world.Places[claimed].Address.ToString(), count);
                 After(time, node.EndFlood);
                 break;
@@ -369,7 +374,8 @@ internal sealed class FaultInjector
     private void Crash(SimulatedNode node, FaultKind kind, long downtime)
     {
         var place = node.Place;
-        _world.Log($"{node} crashes and restarts after {downtime / 1e6:f1} ms{(kind == FaultKind.Move ? " at another address" : "")}");
+        _world.Log(
+            $"{node} crashes and restarts after {downtime / 1e6:f1} ms{(kind == FaultKind.Move ? " at another address" : "")}");
         _formerAddresses.Add(place.Address);
         place.Kill();
         After(downtime, () => Restart(place, isMove: kind == FaultKind.Move));

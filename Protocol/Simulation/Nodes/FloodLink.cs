@@ -7,7 +7,8 @@ namespace ActorUdp.Simulation.Nodes;
 internal sealed class FloodLink(SimulatedNode node, Address target, string claimed) : EndpointLink(node)
 {
     private readonly OutboundConnection _connection = new(
-        node.Settings, new LocalIdentity(node.NewId(), node.Identity.ClusterId, "flood", claimed), node.NewId, 1, node.Clock.Now, node.NewTls(target));
+        node.Settings, new LocalIdentity(node.NewId(), node.Identity.ClusterId, "flood", claimed),
+        node.NewId, 1, node.Clock.Now, node.NewTls(target));
 
     private readonly SimulatedSocket _socket =
         new SimulatedSocket(node, null, new Address(node.Place.Address.Machine, node.World.NewPort()), target).Open();

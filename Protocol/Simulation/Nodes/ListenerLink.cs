@@ -17,7 +17,10 @@ internal sealed class ListenerLink(SimulatedNode node) : EndpointLink(node)
         {
             MadeProgress = true;
             if (Node.IsShuttingDown || Node.Refuses(connection.Peer.Uid))
-                throw new SimulationException($"{this} accepts {connection.Peer.NodeName}, although the node shuts down or refuses it");
+            {
+                throw new SimulationException(
+                    $"{this} accepts {connection.Peer.NodeName}, although the node shuts down or refuses it");
+            }
             var link = new ReceiverLink(Node, connection);
             connection.Owner = link.Owner;
             Node.Connections.Add(link);

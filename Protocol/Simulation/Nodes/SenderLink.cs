@@ -5,7 +5,9 @@ using ActorUdp.Simulation.Worlds;
 
 namespace ActorUdp.Simulation.Nodes;
 
-/// <summary>An outbound connection and the account of its messages. It runs the same turn as the <c>PeerSender</c> actor.</summary>
+/// <summary>
+/// An outbound connection and the account of its messages. It runs the same turn as the <c>PeerSender</c> actor.
+/// </summary>
 internal sealed class SenderLink : EndpointLink, ISender
 {
     /// <summary>The most datagrams that one turn of the actor sends.</summary>
@@ -30,7 +32,8 @@ internal sealed class SenderLink : EndpointLink, ISender
         _nextMessageAt = World.Clock.NowNanos + (10 * MonotonicNanos.PerMillisecond);
         TargetPlace = place;
         Target = HasHostName ? World.Places[place].Address : name;
-        Connection = new OutboundConnection(node.Settings, node.Identity, node.NewId, (ulong)node.Random.Next(), node.Clock.Now, node.NewTls(name))
+        Connection = new OutboundConnection(
+            node.Settings, node.Identity, node.NewId, (ulong)node.Random.Next(), node.Clock.Now, node.NewTls(name))
         {
             Owner = Owner,
             Refuses = node.Refuses,
@@ -48,7 +51,8 @@ internal sealed class SenderLink : EndpointLink, ISender
 
     /// <summary>Whether both nodes have a second path.</summary>
     public bool HasSecondPath =>
-        Node.Place.Plan.HasSecondPath && World.Places[TargetPlace] is { Plan.HasSecondPath: true } place && place.Address == Target;
+        Node.Place.Plan.HasSecondPath && World.Places[TargetPlace] is { Plan.HasSecondPath: true } place
+        && place.Address == Target;
 
     /// <summary>Whether datagrams use the second path.</summary>
     public bool UsesSecondPath => _second.Socket is not null;
@@ -60,7 +64,8 @@ internal sealed class SenderLink : EndpointLink, ISender
 
     /// <inheritdoc/>
     /// <remarks>After it has forgotten a peer, a node begins with the first address again, where nobody may listen.</remarks>
-    public bool IsKept => Node.Place.Plan.KeepsPeers || Connection.Addressee != default || World.Places[TargetPlace].Plan.HasFalseAddress;
+    public bool IsKept =>
+        Node.Place.Plan.KeepsPeers || Connection.Addressee != default || World.Places[TargetPlace].Plan.HasFalseAddress;
 
     public bool IsExpected => false;
 
@@ -102,17 +107,25 @@ internal sealed class SenderLink : EndpointLink, ISender
 
     public SendResult SendUnreliable(int length) => IsOver
         ? SendResult.Closed
-        : Send(ChannelKinds.UnreliableLane, Account.WriteUnreliable(length), length, static (to, n) => to.OnUnreliableAccepted(n));
+        : Send(
+            ChannelKinds.UnreliableLane, Account.WriteUnreliable(length), length, static (to, n) => to.OnUnreliableAccepted(n));
 
     private SendResult Send<T>(int lane, ReadOnlySpan<byte> message, T argument, Action<MessageAccount, T> onAccepted)
     {
         var result = Connection.Send(new OutboundMessage { Lane = lane, Body = message }, out var wake);
         if (result == SendResult.Accepted)
+        {
             onAccepted(Account, argument);
+        }
         else if (result == SendResult.TooLarge && lane >= 0 && message.Length <= SmallestLimitOf(lane))
-            throw new SimulationException($"{this} rejects {message.Length} bytes on channel {lane}, although all nodes accept that");
+        {
+            throw new SimulationException(
+                $"{this} rejects {message.Length} bytes on channel {lane}, although all nodes accept that");
+        }
         else if (result == SendResult.Closed && !Turn.IsEnding)
+        {
             throw new SimulationException($"{this} is closed without a call to Close");
+        }
         if (wake)
             Wake();
         return result;
@@ -172,7 +185,8 @@ internal sealed class SenderLink : EndpointLink, ISender
             var verdict = Connection.OnDatagram(new(datagram, now, isFromPeer: isFromPeer));
             Node.CountVerdict(verdict, datagram, source);
             // A Retry or a Handshake shows that the listener runs, not that it has the connection.
-            _check.Observe(verdict == Verdict.Ok && PacketHeader.TypeOf(datagram) is not (PacketType.Retry or PacketType.Handshake));
+            _check.Observe(
+                verdict == Verdict.Ok && PacketHeader.TypeOf(datagram) is not (PacketType.Retry or PacketType.Handshake));
         }
         return false;
     }

@@ -49,7 +49,9 @@ internal sealed class SimulatedNode
         Streams = new NodeStreams(this);
         Buffer = new byte[place.Plan.Settings.LargestDatagram];
         Listener = new SimulatedSocket(this, null, place.Address, default).Open();
-        _secondListener = place.Plan.HasSecondPath ? new SimulatedSocket(this, null, place.Address.OnSecondPath, default).Open() : null;
+        _secondListener = place.Plan.HasSecondPath
+            ? new SimulatedSocket(this, null, place.Address.OnSecondPath, default).Open()
+            : null;
     }
 
     public Place Place { get; }
@@ -130,7 +132,8 @@ internal sealed class SimulatedNode
 
     /// <summary>The connection to the present address of a place.</summary>
     public SenderLink? FindSender(int place) =>
-        _peers.Values.FirstOrDefault(l => (l.HasHostName ? l.TargetPlace == place : l.Target == World.Places[place].Address) && !l.Turn.IsEnding);
+        _peers.Values.FirstOrDefault(
+            l => (l.HasHostName ? l.TargetPlace == place : l.Target == World.Places[place].Address) && !l.Turn.IsEnding);
 
     public bool HasInbound(ulong connectionId) => Connections.Find(connectionId) is ReceiverLink;
 
@@ -218,7 +221,8 @@ internal sealed class SimulatedNode
     {
         World.Trace?.Received(this, verdict, datagram, source);
         _verdicts[(int)verdict]++;
-        if (verdict is Verdict.BadFrame or Verdict.TruncatedFrame or Verdict.UnexpectedFrame or Verdict.BadChannel or Verdict.BadOffset
+        if (verdict is Verdict.BadFrame or Verdict.TruncatedFrame
+            or Verdict.UnexpectedFrame or Verdict.BadChannel or Verdict.BadOffset
             or Verdict.BadAckRange or Verdict.AckOfUnsent or Verdict.FlowControlViolation or Verdict.MessageTooLarge
             or Verdict.BadHandshake or Verdict.BadPadding or Verdict.BadText)
         {
@@ -335,7 +339,8 @@ internal sealed class SimulatedNode
     // The key is stable across restarts only if the node advertises its own address.
     private byte[] ResetKey() => Place.Plan.Advertises != Advertising.Own
         ? NewKey()
-        : ListenerHandshake.DeriveResetKey(Place.Plan.ChangesSecret ? $"{Place.Incarnations}" : Identity.ClusterId, Identity.AdvertisedAddress);
+        : ListenerHandshake.DeriveResetKey(
+            Place.Plan.ChangesSecret ? $"{Place.Incarnations}" : Identity.ClusterId, Identity.AdvertisedAddress);
 
     private byte[] NewKey()
     {

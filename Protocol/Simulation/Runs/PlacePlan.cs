@@ -74,7 +74,9 @@ internal sealed record PlacePlan
     /// <summary>Whether its nodes also use a second path, like TCP beside UDP.</summary>
     public bool HasSecondPath { get; init; }
 
-    /// <summary>Whether its nodes keep connections to peers that don't answer and get no messages, as for channels of an application.</summary>
+    /// <summary>
+    /// Whether its nodes keep connections to peers that don't answer and get no messages, as for channels of an application.
+    /// </summary>
     public bool KeepsPeers { get; init; } = true;
 
     /// <summary>Whether senders use the listener's socket instead of connected ones.</summary>

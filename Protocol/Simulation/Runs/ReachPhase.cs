@@ -74,8 +74,11 @@ internal sealed class ReachPhase(World world, SenderLink client, Random random)
             world.Network.SetConditions(from, to, conditions);
 
             // With a short give-up timeout, the message may be reported instead.
-            if (!world.RunUntil(() => link.Connection.IsDrained && link.Account.Delivered + link.Account.Reported > delivered, Limit))
+            if (!world.RunUntil(
+                () => link.Connection.IsDrained && link.Account.Delivered + link.Account.Reported > delivered, Limit))
+            {
                 throw new SimulationException($"{link} delivers nothing over the flow: {link.Connection.Stats}");
+            }
         }
         if (link.Account.Reported > 0 && server.Settings.GiveUpTimeout > Limit)
             throw new SimulationException($"{link} has lost messages over the flow: {link.Connection.Stats}");

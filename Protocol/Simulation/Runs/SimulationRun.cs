@@ -114,7 +114,8 @@ internal sealed class SimulationRun
         if (!_world.RunUntil(() => !_world.Streams.Open.Any(), _streamLimit))
         {
             throw new SimulationException(
-                $"{_world.Streams.Open.First()} is not stored {_streamLimit.TotalSeconds} s after the connections have recovered");
+                $"{_world.Streams.Open.First()} is not stored {_streamLimit.TotalSeconds} s after the "
+                    + "connections have recovered");
         }
         AwaitRecovery();
     }
@@ -151,7 +152,8 @@ internal sealed class SimulationRun
     {
         var links = _world.RunningSenders.Where(IsConnected).ToArray();
         // The path MTU may have decreased. Senders detect that after several probe timeouts, which an outage may have extended.
-        var blackHoleTime = PathMtuDiscovery.BlackHoleLosses * links.Select(l => l.Connection.ProbeTimeout).DefaultIfEmpty().Max();
+        var blackHoleTime =
+            PathMtuDiscovery.BlackHoleLosses * links.Select(l => l.Connection.ProbeTimeout).DefaultIfEmpty().Max();
         var bound = TimeSpan.FromSeconds(2 + 8 * _world.Scenario.ConditionRanges.LongestRoundTrip)
             + TimeSpan.FromTicks(blackHoleTime / 100);
         foreach (var link in links)
@@ -170,7 +172,9 @@ internal sealed class SimulationRun
             $"{stuck} does not deliver a few messages in {bound.TotalSeconds:f1} s without any fault: {stuck.Connection.Stats}");
     }
 
-    /// <summary>Data that is lost again and again gets through in small datagrams. But a sender must not need that for ever.</summary>
+    /// <summary>
+    /// Data that is lost again and again gets through in small datagrams. But a sender must not need that for ever.
+    /// </summary>
     private void CheckDatagramSize()
     {
         foreach (var link in _world.RunningSenders.Where(l => l.Connection.Stats.PathDatagramSize > MtuOf(l)).ToArray())
@@ -180,7 +184,10 @@ internal sealed class SimulationRun
             {
                 bursts++;
                 if (bursts > MaximumLostBursts)
-                    throw new SimulationException($"{link} keeps sending datagrams above {MtuOf(link)} bytes: {link.Connection.Stats}");
+                {
+                    throw new SimulationException(
+                        $"{link} keeps sending datagrams above {MtuOf(link)} bytes: {link.Connection.Stats}");
+                }
             }
         }
     }
@@ -210,7 +217,10 @@ internal sealed class SimulationRun
             link.SetBlocked(false);
             var bound = TimeSpan.FromTicks(4 * link.Connection.ProbeTimeout / 100) + TimeSpan.FromMilliseconds(40);
             if (isLost && !_world.RunUntil(() => link.Connection.IsDrained, bound))
-                throw new SimulationException($"{link} does not repair the loss of its last datagram in {bound.TotalMilliseconds:f1} ms");
+            {
+                throw new SimulationException(
+                    $"{link} does not repair the loss of its last datagram in {bound.TotalMilliseconds:f1} ms");
+            }
         }
     }
 

@@ -28,8 +28,8 @@ internal sealed class QuietSender
         trial.Figures.Add((Figure.OfLimit, TimeOfBurst(trial) / ((2 * TimeOfBurst(trial.WithTcp())) + 0.05)));
 
     /// <summary>
-    /// Any history, and then a transfer on a clean path. The figure is the time until it has 80 % of the link's rate, which no new
-    /// connection can exceed, for half a second.
+    /// Any history, and then a transfer on a clean path. The figure is the time until it has 80 % of the link's rate, which no
+    /// new connection can exceed, for half a second.
     /// </summary>
     public static void Recovers(Trial trial)
     {

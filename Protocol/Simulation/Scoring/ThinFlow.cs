@@ -2,7 +2,9 @@ using static ActorUdp.Simulation.Scoring.SharedPath;
 
 namespace ActorUdp.Simulation.Scoring;
 
-/// <summary>A client that sends single packets at random times, 20 in a second. It shows the loss that other flows cause it.</summary>
+/// <summary>
+/// A client that sends single packets at random times, 20 in a second. It shows the loss that other flows cause it.
+/// </summary>
 internal sealed class ThinFlow : Flow
 {
     private readonly SharedPath _path;

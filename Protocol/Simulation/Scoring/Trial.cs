@@ -163,7 +163,9 @@ internal sealed class Trial(CongestionControl? control, int seed)
             (Figure.First, ideal / times[0]), (Figure.Later, ideal / times.Skip(1).Average()), (Figure.Dropped, Dropped()));
     }
 
-    /// <summary>All senders answer at once, again and again. The receiver has a small socket, and little processor time.</summary>
+    /// <summary>
+    /// All senders answer at once, again and again. The receiver has a small socket, and little processor time.
+    /// </summary>
     public void Gather(int senders)
     {
         Path.Receiver = new Host(() => (0.2, 0.8)) { Buffer = 2 * SmallSocket };

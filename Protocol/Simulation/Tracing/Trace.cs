@@ -30,7 +30,8 @@ internal sealed class Trace(Action<string> write)
 
     public void Event(SenderLink link, in ConnectionEvent e) => Write(link.ToString(), Describe(e));
 
-    public void Event(ReceiverLink link, in InboundEvent e) => Write(link.ToString(), e.Verdict == Verdict.Ok ? $"{e.Kind}" : $"{e.Kind} {e.Verdict}");
+    public void Event(ReceiverLink link, in InboundEvent e) =>
+        Write(link.ToString(), e.Verdict == Verdict.Ok ? $"{e.Kind}" : $"{e.Kind} {e.Verdict}");
 
     public void Sent(in DatagramRoute route, ReadOnlySpan<byte> datagram, in LinkCounters before, in LinkCounters after)
     {
@@ -102,7 +103,9 @@ internal static class DatagramText
         if (seals.Open(datagram, out var header, out var body) != Verdict.Ok)
             return $"{datagram.Length} B, invalid";
         var text = new StringBuilder();
-        text.Append(Trace.Culture, $"{PacketHeader.TypeOf(datagram)} #{header.PacketNumber} {datagram.Length} B id {header.ConnectionId:x16}");
+        text.Append(
+            Trace.Culture,
+            $"{PacketHeader.TypeOf(datagram)} #{header.PacketNumber} {datagram.Length} B id {header.ConnectionId:x16}");
         if (header.AckThreshold != AckThreshold.Minimum)
             text.Append(Trace.Culture, $" ack/{header.AckThreshold}");
         if (header.Type == PacketType.Data)

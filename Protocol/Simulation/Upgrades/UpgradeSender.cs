@@ -146,7 +146,8 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
         return result == SendResult.Accepted;
     }
 
-    protected override void SendOverAkkaRemote(in Waiting<int> waiting) => run.Process?.SendOverAkkaRemote(waiting.Message, waiting.Lane);
+    protected override void SendOverAkkaRemote(in Waiting<int> waiting) =>
+        run.Process?.SendOverAkkaRemote(waiting.Message, waiting.Lane);
 
     private void Publish()
     {

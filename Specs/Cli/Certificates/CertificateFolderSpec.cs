@@ -23,7 +23,9 @@ public sealed class CertificateFolderSpec : IDisposable
         Assert.Equal(["ca.crt", "tls.crt", "tls.key"], Files("a"));
         using var certificate = X509Certificate2.CreateFromPemFile(At("a", "tls.crt"), At("a", "tls.key"));
         Assert.True(certificate.HasPrivateKey);
-        Assert.True(certificate.MatchesHostname("a.example") && certificate.MatchesHostname("10.0.0.1") && !certificate.MatchesHostname("b.example"));
+        Assert.True(
+            certificate.MatchesHostname("a.example") && certificate.MatchesHostname("10.0.0.1")
+                && !certificate.MatchesHostname("b.example"));
         Assert.True(IsTrusted("a", by: "b"));
     }
 
@@ -51,11 +53,13 @@ public sealed class CertificateFolderSpec : IDisposable
     public void Another_run_renews_certificates_and_keeps_the_authority_and_host_names()
     {
         Folder.Issue(["a", "b"], ["a.example"], replacesAuthority: false);
-        string[] before = [.. new[] { "ca.crt", "a/tls.crt", "a/tls.key", "b/tls.crt" }.Select(name => File.ReadAllText(_folder[name]))];
+        string[] before =
+            [.. new[] { "ca.crt", "a/tls.crt", "a/tls.key", "b/tls.crt" }.Select(name => File.ReadAllText(_folder[name]))];
 
         var issued = Folder.Issue(["a"], [], replacesAuthority: false);
 
-        string[] after = [.. new[] { "ca.crt", "a/tls.crt", "a/tls.key", "b/tls.crt" }.Select(name => File.ReadAllText(_folder[name]))];
+        string[] after =
+            [.. new[] { "ca.crt", "a/tls.crt", "a/tls.key", "b/tls.crt" }.Select(name => File.ReadAllText(_folder[name]))];
         Assert.False(issued.IsNewAuthority);
         Assert.Equal([true, false, false, true], before.Zip(after, (x, y) => x == y));
         Assert.Equal(["a.example"], issued.Nodes.Single().Hosts);
@@ -99,9 +103,11 @@ public sealed class CertificateFolderSpec : IDisposable
     {
         Folder.Issue(["a"], [], replacesAuthority: false);
 
-        var settings = UdpSettings.CreateFromRoot(HostConfiguration.Build(new HostOptions { DefaultName = "x", TlsFolder = At("a") }), out _);
+        var settings = UdpSettings.CreateFromRoot(
+            HostConfiguration.Build(new HostOptions { DefaultName = "x", TlsFolder = At("a") }), out _);
 
-        Assert.Equal((true, At("a"), At("a", "ca.crt")), (settings.TlsEnabled, settings.TlsCertificatePath, settings.TlsTrustedCa));
+        Assert.Equal(
+            (true, At("a"), At("a", "ca.crt")), (settings.TlsEnabled, settings.TlsCertificatePath, settings.TlsTrustedCa));
     }
 
     [Theory]
@@ -111,7 +117,8 @@ public sealed class CertificateFolderSpec : IDisposable
     {
         Folder.Issue(["a"], [], replacesAuthority: false);
 
-        var error = Assert.Throws<CommandException>(() => HostConfiguration.Build(new HostOptions { DefaultName = "x", TlsFolder = At(name) }));
+        var error = Assert.Throws<CommandException>(
+            () => HostConfiguration.Build(new HostOptions { DefaultName = "x", TlsFolder = At(name) }));
 
         Assert.Contains(advice, error.Message, StringComparison.Ordinal);
     }

@@ -7,7 +7,8 @@ namespace ActorUdp.Specs.Cli.Checks;
 /// <summary>The advice for the files that applications have before they switch is true.</summary>
 public sealed class AdviceSpec : IDisposable
 {
-    private const string Phobos = "akka.actor.provider = \"Phobos.Actor.Cluster.PhobosClusterActorRefProvider, Phobos.Actor.Cluster\"";
+    private const string Phobos =
+        "akka.actor.provider = \"Phobos.Actor.Cluster.PhobosClusterActorRefProvider, Phobos.Actor.Cluster\"";
 
     private readonly TempFolder _folder = new();
 
@@ -15,7 +16,8 @@ public sealed class AdviceSpec : IDisposable
 
     [Theory]
     [InlineData("akka.actor.provider = remote", "UdpRemoteActorRefProvider", "UdpClusterActorRefProvider")]
-    [InlineData("akka.actor.provider = \"Akka.Remote.RemoteActorRefProvider, Akka.Remote\"", "UdpRemoteActorRefProvider", "UdpCluster")]
+    [InlineData(
+        "akka.actor.provider = \"Akka.Remote.RemoteActorRefProvider, Akka.Remote\"", "UdpRemoteActorRefProvider", "UdpCluster")]
     [InlineData("akka.actor.provider = cluster", "UdpClusterActorRefProvider", "UdpRemoteActorRefProvider")]
     [InlineData("akka.actor.provider = Remote", "there is no such type", "only have one")]
     [InlineData(Phobos, "messages don't use ActorUdp", "WithActorUdp")]
@@ -23,10 +25,13 @@ public sealed class AdviceSpec : IDisposable
         "akka.remote.helios.tcp { transport-class = \"Akka.Remote.Transport.Helios.HeliosTcpTransport, Akka.Remote\", port = 1 }",
         "no mistakes found", "ignored")]
     [InlineData(
-        "akka.remote { enabled-transports = [akka.remote.own], own { transport-class = \"Shop.Own, Shop\", hostname = 127.0.0.1 } }",
+        "akka.remote { enabled-transports = [akka.remote.own], own { transport-class = \"Shop.Own, Shop\", "
+            + "hostname = 127.0.0.1 } }",
         "UDP would bypass the transport akka.remote.own", "fails")]
     [InlineData(
-        "akka.remote { adapters.zip = \"Shop.Zip, Shop\", dot-netty.tcp.applied-adapters = [zip] }", "UDP would bypass the adapter zip", "fails")]
+        "akka.remote { adapters.zip = \"Shop.Zip, Shop\", dot-netty.tcp.applied-adapters = [zip] }",
+        "UDP would bypass the adapter zip",
+        "fails")]
     [InlineData("akka.remote { enabled-transports = [akka.remote.own], own.port = 1 }", "has no transport-class", "null")]
     [InlineData("akka.actor.provider = remote\nakka.cluster.seed-nodes = [\"akka.tcp://a@b:1\"]", "has no Akka.Cluster", "error")]
     [InlineData("akka.actor.provider = remote\nakka.cluster.seed-nodes = [\"akka.tcp://a@b:1\"]", "UdpCluster", "UdpRemote")]
@@ -50,7 +55,8 @@ public sealed class AdviceSpec : IDisposable
     {
         var problems = Check("node.conf", $"{text}\nactor-udp.tls.secret-file = shop.secret");
 
-        var problem = Assert.Single(problems, problem => problem.Message.Contains("aren't encrypted at all", StringComparison.Ordinal));
+        var problem = Assert.Single(
+            problems, problem => problem.Message.Contains("aren't encrypted at all", StringComparison.Ordinal));
         Assert.Equal(severity, problem.Severity);
     }
 

@@ -32,7 +32,10 @@ public sealed class AppSettingsSpec : IDisposable
         var problem = Assert.Single(Check("appsettings.json", """{ "ActorUdp": { "HandshakeTimeout": 30 } }"""));
 
         Assert.Equal(ProblemSeverity.Warning, problem.Severity);
-        Assert.StartsWith("ActorUdp:HandshakeTimeout = 30: the unit is missing, so it means 30 ms", problem.ToString(), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "ActorUdp:HandshakeTimeout = 30: the unit is missing, so it means 30 ms",
+            problem.ToString(),
+            StringComparison.Ordinal);
     }
 
     [Theory]
@@ -54,7 +57,8 @@ public sealed class AppSettingsSpec : IDisposable
 
     [Theory]
     [InlineData("""{ "ActorUdp": { "MaximumMesageSize": 1 } }""", "Did you mean ActorUdp:MaximumMessageSize?")]
-    [InlineData("{ \"ActorUdp\": { \"NodeName\": \"K\ufffdln\" } }", "ActorUdp:NodeName: it contains a character that isn't UTF-8")]
+    [InlineData(
+        "{ \"ActorUdp\": { \"NodeName\": \"K\ufffdln\" } }", "ActorUdp:NodeName: it contains a character that isn't UTF-8")]
     [InlineData("""{ "ActorUpd": { "MaximumMessageSize": 1 } }""", "Did you mean ActorUdp?")]
     [InlineData("""{ "ActorUpd": { "MaximumMessageSize": 1 }, "Akka": { "loglevel": "INFO" } }""", "Did you mean ActorUdp?")]
     [InlineData("""{ "ActorUdp": { "FastMessages": ["Shop"] } }""", "ActorUdp:FastMessages = Shop: not checked")]
@@ -62,7 +66,9 @@ public sealed class AppSettingsSpec : IDisposable
     [InlineData("""{ "Akka": { "Cluster": { "Min-Nr-Of-Members": "all" } } }""", "min-nr-of-members = all: must be")]
     [InlineData("""{ "Logging": { "LogLevel": "Debug" } }""", "the file has no such section")]
     [InlineData("""{ "Akka": { "loglevel": "TRACE" } }""", "akka.loglevel = TRACE: must be DEBUG, ")]
-    [InlineData("""{ "Akka": { "remote": { "dot-netty": { "tcp": { "publichostname": "a" } } } } }""", "Did you mean akka.remote.dot-netty.tcp.public-hostname?")]
+    [InlineData(
+        """{ "Akka": { "remote": { "dot-netty": { "tcp": { "publichostname": "a" } } } } }""",
+        "Did you mean akka.remote.dot-netty.tcp.public-hostname?")]
     [InlineData("""{ "Hocon": "akka { loglevel = TRACE }" }""", "akka.loglevel = TRACE: must be DEBUG, ")]
     public void Other_sections_are_checked_too(string json, string message) =>
         Assert.Contains(message, $"{Assert.Single(Check("appsettings.json", json))}", StringComparison.Ordinal);
@@ -74,7 +80,8 @@ public sealed class AppSettingsSpec : IDisposable
     [InlineData("node.conf", """{ "Logging": {}, "ActorUdp": { "Port": 1 } }""", "ActorUdp:Port")]
     [InlineData("node.json", """{ "akka": { "loglevel": "INFO" }, "ActorUdp": { "Port": 1 } }""", "ActorUdp:Port")]
     [InlineData("appsettings.conf", "akka.loglevel = TRACE", "akka.loglevel")]
-    public void The_content_decides_how_JSON_is_read(string name, string json, string key) => Assert.Equal(key, Assert.Single(Check(name, json)).Key);
+    public void The_content_decides_how_JSON_is_read(string name, string json, string key) =>
+        Assert.Equal(key, Assert.Single(Check(name, json)).Key);
 
     [Fact]
     public void A_file_without_a_section_for_ActorUdp_has_no_mistake() =>
@@ -86,7 +93,10 @@ public sealed class AppSettingsSpec : IDisposable
     {
         File.WriteAllText(_folder["appsettings.json"], """{ "ActorUdp": { "GiveUpTimeout": "1 h" } }""");
 
-        Assert.Contains("(GiveUpTimeout = 1 h)", Assert.Single(Check("appsettings.Production.json", """{ "ActorUdp": { "IdleTimeout": "10 m" } }""")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "(GiveUpTimeout = 1 h)",
+            Assert.Single(Check("appsettings.Production.json", """{ "ActorUdp": { "IdleTimeout": "10 m" } }""")).Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]

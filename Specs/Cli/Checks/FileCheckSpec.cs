@@ -29,7 +29,9 @@ public sealed class FileCheckSpec : IDisposable
     [InlineData("akka.cluster.roles = [ a\n b, \"c\", ]\nakka.loglevel = error")]
     [InlineData("name = shop\nactor-udp.cluster-id = ${name}\"-\"${name}")]
     [InlineData("shop { \"a.b\" = \"\"\"{ \"x\" }\"\"\", text = \"C:\\\\temp\" }\n\"akka\".\"loglevel\" : \"ERROR\"")]
-    [InlineData("akka.remote { enabled-transports = [akka.remote.actor-udp], actor-udp { transport-class = \"ActorUdp.Remote.UdpAddressTransport, ActorUdp.Remote\", hostname = \"127.0.0.1\" } }")]
+    [InlineData(
+        "akka.remote { enabled-transports = [akka.remote.actor-udp], actor-udp { "
+            + "transport-class = \"ActorUdp.Remote.UdpAddressTransport, ActorUdp.Remote\", hostname = \"127.0.0.1\" } }")]
     [InlineData("akka.persistence.journal.redis { class = \"\", plugin-dispatcher = x }")]
     public void Files_that_work_have_no_mistakes(string text)
     {
@@ -41,7 +43,9 @@ public sealed class FileCheckSpec : IDisposable
     [Trait("Category", "Slow")]
     [InlineData("actor-udp.maximum-message-size = 16 mb", "There is no unit mb. Write one of B, ")]
     [InlineData("actor-udp.give-up-timeout = 1 Minute", "There is no unit Minute. Write one of ms, ")]
-    [InlineData("akka.remote.retry-gate-closed-for = 1 Minute", "akka.remote.retry-gate-closed-for = 1 Minute: must be a duration such as 5 s")]
+    [InlineData(
+        "akka.remote.retry-gate-closed-for = 1 Minute",
+        "akka.remote.retry-gate-closed-for = 1 Minute: must be a duration such as 5 s")]
     [InlineData("akka.remote.dot-netty.tcp.maximum-frame-size = 16 mb", "maximum-frame-size = 16 mb: must be a size")]
     [InlineData("akka.remote.dot-netty.tcp.maximum-frame-size = 16", "maximum-frame-size: a node fails with this setting: ")]
     [InlineData("akka.remote.dot-netty.tcp.port = 70000", "port = 70000: must be an integer from 0 to 65535")]
@@ -54,17 +58,22 @@ public sealed class FileCheckSpec : IDisposable
     [InlineData("akka.loggers = [ConsoleLogger]", "akka.loggers: a node fails with this setting: ")]
     [InlineData("akka.log-config-on-start = True", "must be on or off")]
     [InlineData("akka.cluster.seed-nodes = [\"127.0.0.1:4053\"]", "must be an address such as akka.tcp://SYSTEM@HOST:PORT")]
-    [InlineData("akka.actor.deployment { shop { router = round-robin-pool } }", "akka.actor.deployment.shop: a node fails with this setting: ")]
+    [InlineData(
+        "akka.actor.deployment { shop { router = round-robin-pool } }",
+        "akka.actor.deployment.shop: a node fails with this setting: ")]
     [InlineData("akka.actor.default-dispatcher.throughput = many", "must be a number such as 30")]
     [InlineData("akka.scheduler.implementation = \"Akka.Actor.Clock, Akka\"", "the assembly Akka has no such type")]
     [InlineData("actor-udp.cluster-id = ${SHOP}", "${SHOP} isn't set in this file. Akka.NET doesn't read environment variables")]
     [InlineData("actor-udp.cluster-id = a@b", "line 3: text with @ must be in quotes")]
-    [InlineData("actor-udp.node-name = \"C:\\certs\"", "line 3: \\c has no meaning. In quotes, write \\\\ instead of \\, or / in paths")]
+    [InlineData(
+        "actor-udp.node-name = \"C:\\certs\"", "line 3: \\c has no meaning. In quotes, write \\\\ instead of \\, or / in paths")]
     [InlineData("a { b = 1 },\nc = 2", "line 3: Akka.NET allows no comma after a section")]
     [InlineData("[actor-udp]\ncluster-id = shop", "line 3: HOCON has no headings in brackets")]
     [InlineData("akka.cluster.seed-nodes = [ ]", "line 3: Akka.NET reads this as a list with an empty element. Write []")]
     [InlineData("shop:\n  name: paris", "line 3: shop has no value. If it is a section, write shop { … }")]
-    [InlineData("actor-udp.cluster-id = \"shop\nactor-udp.node-name = \"paris\"", "line 3: a quotation mark is missing: the text that begins here ends in another line")]
+    [InlineData(
+        "actor-udp.cluster-id = \"shop\nactor-udp.node-name = \"paris\"",
+        "line 3: a quotation mark is missing: the text that begins here ends in another line")]
     public void What_stops_a_node_is_an_error(string text, string message)
     {
         Assert.NotNull(Start(Node + text));
@@ -76,7 +85,8 @@ public sealed class FileCheckSpec : IDisposable
     [InlineData("akka.cluster.roles = web", "akka.cluster.roles = web: must be a list")]
     [InlineData("akka.coordinated-shutdown.run-by-clr-shutdown-hook = 1", "must be on or off")]
     [InlineData("akka.cluster.roles += web", "line 3: Akka.NET doesn't know +=, and ignores this line")]
-    [InlineData("akka.cluster.seed-nodes = [\"akka.tcp://a@127.0.0.1:1\", \"akka.tcp://b@127.0.0.1:1\"]", "the same actor system")]
+    [InlineData(
+        "akka.cluster.seed-nodes = [\"akka.tcp://a@127.0.0.1:1\", \"akka.tcp://b@127.0.0.1:1\"]", "the same actor system")]
     [InlineData("akka.cluster.seed-nodes = [\"akka.tcp://a@127.0.0.1\"]", "must be an address such as")]
     [InlineData("\"akka.loglevel\" = ERROR", "a path must not be in quotes")]
     [InlineData("actor-udp { cluster-id shop }", "line 3: there is no = or { after cluster-id")]
@@ -106,7 +116,8 @@ public sealed class FileCheckSpec : IDisposable
 
     [Theory]
     [Trait("Category", "Slow")]
-    [InlineData("include \"common.conf\"", "line 3: include only works if the program reads this file with ConfigurationFile.Load(path)")]
+    [InlineData(
+        "include \"common.conf\"", "line 3: include only works if the program reads this file with ConfigurationFile.Load(path)")]
     [InlineData("akka.loggers = [\"Shop.Logger, Shop\"]", "the program needs the assembly Shop")]
     [InlineData("akka.remote.dot-netty.tcp.enable-ssl = on", "the file names no certificate")]
     [InlineData("akka.remote.dot-netty.tcp.hostname = \"192.0.2.1\"", "this machine has another address")]
@@ -124,20 +135,28 @@ public sealed class FileCheckSpec : IDisposable
     [InlineData("akka.remote.retry-gate-closed-for = 30")]
     [InlineData("actor-udp.handshake-timeout = 30")]
     public void A_missing_unit_is_a_warning(string text) =>
-        Assert.Contains("the unit is missing, so it means 30 ms", Assert.Single(Check(Node + text)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "the unit is missing, so it means 30 ms", Assert.Single(Check(Node + text)).Message, StringComparison.Ordinal);
 
     // A node with these files uses more and more memory.
     [Theory]
     [InlineData("akka.cluster.roles = [*]", "line 1: * isn't allowed in a list")]
-    [InlineData("akka { cluster {\n roles = [a, b }\n}", "line 2: } isn't allowed in a list, which begins in line 2. Add the missing ]")]
+    [InlineData(
+        "akka { cluster {\n roles = [a, b }\n}", "line 2: } isn't allowed in a list, which begins in line 2. Add the missing ]")]
     [InlineData("actor-udp.port = ${?PORT}", "line 1: Akka.NET doesn't support optional substitutions")]
-    public void What_Akka_never_finishes_is_an_error(string text, string message) => AssertReported(ProblemSeverity.Error, text, message);
+    public void What_Akka_never_finishes_is_an_error(string text, string message) =>
+        AssertReported(ProblemSeverity.Error, text, message);
 
     [Fact]
     public void Deep_nesting_does_not_end_the_process()
     {
         foreach (var part in (string[])["a {", "a.", "[", "a = {"])
-            AssertReported(ProblemSeverity.Error, (part == "[" ? "a = " : "") + string.Concat(Enumerable.Repeat(part, 100_000)), "deeper than 100");
+        {
+            AssertReported(
+                ProblemSeverity.Error,
+                (part == "[" ? "a = " : "") + string.Concat(Enumerable.Repeat(part, 100_000)),
+                "deeper than 100");
+        }
     }
 
     public static TheoryData<string, Encoding, string> Forms()
@@ -158,27 +177,35 @@ public sealed class FileCheckSpec : IDisposable
     {
         var text = name switch
         {
-            "appsettings.json" => "{ // of the shop\n\"actorudp\": {\n\"NodeName\": \"Köln\",\n\"MaximumMessageSize\": \"16 MiB\",\n},\n}",
+            "appsettings.json" =>
+                "{ // of the shop\n\"actorudp\": {\n\"NodeName\": \"Köln\",\n\"MaximumMessageSize\": \"16 MiB\",\n},\n}",
             "App.config" => $"<configuration>\n{Sections}\n<akka><hocon><![CDATA[\n{Node}]]></hocon></akka>\n</configuration>",
             _ => Node + "actor-udp.node-name = \"Köln\"\n",
         };
-        void Write(string content) => File.WriteAllText(_folder[name], content.Replace("\n", lineEnd, StringComparison.Ordinal), encoding);
+        void Write(string content) =>
+            File.WriteAllText(_folder[name], content.Replace("\n", lineEnd, StringComparison.Ordinal), encoding);
 
         Write(text);
         Assert.Empty(CheckFile(name));
 
-        Write(text.Replace("16 MiB", "16 mb", StringComparison.Ordinal).Replace("port = 0", "port = many", StringComparison.Ordinal).Replace("\"Köln\"\n", "[a\n", StringComparison.Ordinal));
+        Write(
+            text.Replace("16 MiB", "16 mb", StringComparison.Ordinal).Replace("port = 0", "port = many", StringComparison.Ordinal)
+                .Replace("\"Köln\"\n", "[a\n", StringComparison.Ordinal));
         Assert.Contains(CheckFile(name), problem => problem.Severity == ProblemSeverity.Error);
     }
 
     [Theory]
-    [InlineData("node.yaml", "akka:\n  loglevel: INFO", "this is YAML. The command checks HOCON, appsettings.json and App.config")]
+    [InlineData(
+        "node.yaml", "akka:\n  loglevel: INFO", "this is YAML. The command checks HOCON, appsettings.json and App.config")]
     [InlineData("node.conf", "\0\0\0", "this is a binary file")]
     [InlineData("node.conf", "a\0k\0k\0a\0", "this is UTF-16 without a byte-order mark")]
     [InlineData("node.conf", " \n", "the file is empty")]
     [InlineData("node.csproj", "<Project />", "this is XML without a section <akka><hocon>, so nothing was checked")]
     [InlineData("App.config", "<configuration>\n<akka>", "this is XML with a mistake")]
-    [InlineData("App.config", "<configuration><akka><hocon>akka {}</hocon></akka></configuration>", "Add to <configSections>: <section name=\"akka\"")]
+    [InlineData(
+        "App.config",
+        "<configuration><akka><hocon>akka {}</hocon></akka></configuration>",
+        "Add to <configSections>: <section name=\"akka\"")]
     [InlineData(
         "App.config",
         $"<configuration>{Sections}\n<akka><hocon>\na = b@c</hocon></akka></configuration>",
@@ -226,7 +253,8 @@ public sealed class FileCheckSpec : IDisposable
         {
             const string Quiet = "akka { stdout-loglevel = OFF, coordinated-shutdown.exit-clr = off }";
             var level = text.Contains("loglevel", StringComparison.Ordinal) ? "" : "\nakka.loglevel = OFF";
-            var system = ActorSystem.Create("node", ConfigurationFactory.ParseString(Quiet + level).WithFallback(ConfigurationFactory.ParseString(text)));
+            var system = ActorSystem.Create(
+                "node", ConfigurationFactory.ParseString(Quiet + level).WithFallback(ConfigurationFactory.ParseString(text)));
             ((ExtendedActorSystem)system).Abort();
             return null;
         }
@@ -242,7 +270,8 @@ public sealed class FileCheckSpec : IDisposable
         return CheckFile("node.conf");
     }
 
-    private ConfigurationProblem[] CheckFile(string name) => [.. FileCheck.Run(_folder[name]).Where(problem => problem.Kind != ProblemKind.MachineLimit)];
+    private ConfigurationProblem[] CheckFile(string name) =>
+        [.. FileCheck.Run(_folder[name]).Where(problem => problem.Kind != ProblemKind.MachineLimit)];
 
     private void AssertReported(ProblemSeverity severity, string text, string message)
     {

@@ -17,7 +17,8 @@ public sealed class GatewaySpec
     [InlineData("Bearer token", ExitCode.Usage)]
     public async Task A_gateway_gets_the_header_that_it_asks_for(string header, int expected)
     {
-        using var system = ActorSystem.Create("node", "akka.loggers = [], akka.stdout-loglevel = OFF, actor-udp.hostname = 127.0.0.1");
+        using var system = ActorSystem.Create(
+            "node", "akka.loggers = [], akka.stdout-loglevel = OFF, actor-udp.hostname = 127.0.0.1");
         UdpTransport.Get(system).Register(PingResponder.Recipient, system.ActorOf(Props.Create<PingResponder>()));
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -34,6 +35,8 @@ public sealed class GatewaySpec
         await server.StartAsync();
 
         var address = $"{server.Urls.Single().Replace("http", "ws", StringComparison.Ordinal)}/cluster";
-        Assert.Equal(expected, await CommandRoot.RunAsync(["ping", address, "--count", "1", "--header", header], "", [PingCommand.Create()]));
+        Assert.Equal(
+            expected,
+            await CommandRoot.RunAsync(["ping", address, "--count", "1", "--header", header], "", [PingCommand.Create()]));
     }
 }

@@ -11,7 +11,9 @@ public class HostConfigurationSpec
     public void The_command_line_overrides_the_file_and_the_file_overrides_the_defaults()
     {
         using var folder = new TempFolder();
-        File.WriteAllText(folder["x.hocon"], "actor-udp { port = 9000, cluster-id = file, node-name = file, give-up-timeout = 40 s }\nakka.loglevel = ERROR");
+        File.WriteAllText(
+            folder["x.hocon"],
+            "actor-udp { port = 9000, cluster-id = file, node-name = file, give-up-timeout = 40 s }\nakka.loglevel = ERROR");
 
         var config = HostConfiguration.Build(new HostOptions
         {
@@ -23,7 +25,9 @@ public class HostConfigurationSpec
         var settings = UdpSettings.CreateFromRoot(config, out var warnings);
 
         Assert.DoesNotContain(warnings, w => w.Kind != ProblemKind.MachineLimit);
-        Assert.Equal(("::1", 9001, "a \"quoted\" \\ id", "file"), (settings.Hostname, settings.Port, settings.ClusterId, settings.NodeName));
+        Assert.Equal(
+            ("::1", 9001, "a \"quoted\" \\ id", "file"),
+            (settings.Hostname, settings.Port, settings.ClusterId, settings.NodeName));
         Assert.Equal(TimeSpan.FromSeconds(40), settings.GiveUpTimeout);
         Assert.Equal("ERROR", config.GetString("akka.loglevel"));
         Assert.Equal("OFF", config.GetString("akka.stdout-loglevel"));
@@ -36,7 +40,8 @@ public class HostConfigurationSpec
         File.WriteAllText(folder["x.hocon"], "actor-udp { hostname = \"0.0.0.0\", port = 9000, public-hostname = example.org }");
 
         var settings = UdpSettings.CreateFromRoot(
-            HostConfiguration.Build(new HostOptions { DefaultName = "send", ConfigFile = folder["x.hocon"], IsClient = true }), out _);
+            HostConfiguration.Build(new HostOptions { DefaultName = "send", ConfigFile = folder["x.hocon"], IsClient = true }),
+            out _);
 
         Assert.Equal(("127.0.0.1", 0, "", false, "send"),
             (settings.Hostname, settings.Port, settings.PublicHostname, settings.Advertise, settings.NodeName));

@@ -17,7 +17,9 @@ public class LineFrameSpec
         foreach (var kind in Enum.GetValues<LineFrameKind>())
         {
             Assert.True(LineFrame.TryDecode(LineFrame.Encode(kind, ulong.MaxValue, 7, "x\r"u8), out var frame));
-            Assert.Equal((kind, ulong.MaxValue, 7ul, "x\r"), (frame.Kind, frame.Stream, frame.Number, System.Text.Encoding.UTF8.GetString(frame.Bytes.Span)));
+            Assert.Equal(
+                (kind, ulong.MaxValue, 7ul, "x\r"),
+                (frame.Kind, frame.Stream, frame.Number, System.Text.Encoding.UTF8.GetString(frame.Bytes.Span)));
         }
     }
 
@@ -40,6 +42,7 @@ public class LineFrameSpec
     public void Any_bytes_are_decoded_or_refused() => Check.One(
         Config.QuickThrowOnFailure.WithReplay(SpecSeed.Value, SpecSeed.Gamma),
         Prop.ForAll(ArbMap.Default.ArbFor<byte[]>(), bytes =>
-            LineFrame.TryDecode(bytes, out var frame) == (bytes.Length >= LineFrame.HeaderLength && Enum.IsDefined((LineFrameKind)bytes[0]))
+            LineFrame.TryDecode(bytes, out var frame)
+            == (bytes.Length >= LineFrame.HeaderLength && Enum.IsDefined((LineFrameKind)bytes[0]))
             && (frame == default || frame.Bytes.Length == bytes.Length - LineFrame.HeaderLength)));
 }

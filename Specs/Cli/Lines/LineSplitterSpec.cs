@@ -16,7 +16,8 @@ public class LineSplitterSpec
     [InlineData("a\r\nb\n\n", "a\r|b||")]
     [InlineData("\0\n\u00e4", "\0|\u00e4|")]
     public async Task Input_is_split_at_line_feeds_and_otherwise_unchanged(string input, string lines) =>
-        Assert.Equal(lines, string.Concat((await Split(Encoding.UTF8.GetBytes(input), 3)).Select(l => Encoding.UTF8.GetString(l) + "|")));
+        Assert.Equal(
+            lines, string.Concat((await Split(Encoding.UTF8.GetBytes(input), 3)).Select(l => Encoding.UTF8.GetString(l) + "|")));
 
     [Fact]
     public void Lines_do_not_depend_on_the_size_of_reads() => Check.One(

@@ -11,17 +11,20 @@ internal static class Calls
 {
     private static readonly string[] _assemblies =
     [
-        "ActorUdp", "ActorUdp.Protocol", "ActorUdp.Remote", "ActorUdp.Hosting", "ActorUdp.Hyperion", "ActorUdp.Dashboard", "ActorUdp.Consensus",
+        "ActorUdp", "ActorUdp.Protocol", "ActorUdp.Remote", "ActorUdp.Hosting",
+        "ActorUdp.Hyperion", "ActorUdp.Dashboard", "ActorUdp.Consensus",
         "ActorUdp.TestKit", "ActorUdp.Simulation",
         "ActorUdp.FastMessages",
     ];
 
     public static int Run()
     {
-        Type[] types = [.. _assemblies.SelectMany(name => Assembly.Load(name).GetExportedTypes()).Where(type => !type.IsSubclassOf(typeof(Delegate)))];
+        Type[] types = [.. _assemblies.SelectMany(name => Assembly.Load(name).GetExportedTypes()).Where(type =>
+            !type.IsSubclassOf(typeof(Delegate)))];
         MethodBase[] methods =
         [
-            .. types.SelectMany(type => type.GetMembers(BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly))
+            .. types.SelectMany(type =>
+                type.GetMembers(BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly))
                 .OfType<MethodBase>()
                 .Where(IsCallable),
         ];
@@ -47,7 +50,9 @@ internal static class Calls
         return 0;
     }
 
-    /// <summary><c>implementers</c>: prints an empty class for each public interface. Its errors name the required members.</summary>
+    /// <summary>
+    /// <c>implementers</c>: prints an empty class for each public interface. Its errors name the required members.
+    /// </summary>
     public static int PrintImplementers()
     {
         var types = _assemblies.SelectMany(name => Assembly.Load(name).GetExportedTypes());
@@ -67,7 +72,9 @@ internal static class Calls
         && method.GetCustomAttribute<ObsoleteAttribute>() is null
         && method.DeclaringType.GetCustomAttribute<ObsoleteAttribute>() is null;
 
-    /// <summary>Whether not even the release compiles a call with these arguments, because several methods have optional ones.</summary>
+    /// <summary>
+    /// Whether not even the release compiles a call with these arguments, because several methods have optional ones.
+    /// </summary>
     private static bool IsAmbiguous(MethodBase method, ParameterInfo[] required)
     {
         ParameterInfo[][] candidates =
@@ -77,10 +84,12 @@ internal static class Calls
         ];
         return candidates.Length > 1 && candidates.All(other => other.Length > required.Length);
 
-        static IEnumerable<Type> Types(IEnumerable<ParameterInfo> parameters) => parameters.Select(parameter => parameter.ParameterType);
+        static IEnumerable<Type> Types(IEnumerable<ParameterInfo> parameters) =>
+            parameters.Select(parameter => parameter.ParameterType);
     }
 
-    private static bool IsOptional(ParameterInfo parameter) => parameter.IsOptional || parameter.GetCustomAttribute<ParamArrayAttribute>() is not null;
+    private static bool IsOptional(ParameterInfo parameter) =>
+        parameter.IsOptional || parameter.GetCustomAttribute<ParamArrayAttribute>() is not null;
 
     private static string Call(MethodBase method, ParameterInfo[] parameters)
     {

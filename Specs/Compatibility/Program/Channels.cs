@@ -32,7 +32,10 @@ internal static class Channels
         await GreetAsync(udp.Open(peer, ChannelKind.Ordinary, "greeter", replies.Name), replies, isTraced);
         foreach (var kind in (ChannelKind[])[ChannelKind.Control, ChannelKind.Ordinary, ChannelKind.Bulk])
             await EchoAsync(udp.Open(peer, kind, "echo", replies.Name), replies, [[], [1], Text(2_000), Noise(100_000)]);
-        await EchoAsync(udp.Open(peer, ChannelKind.Ordinary, "echo", replies.Name), replies, Enumerable.Range(0, 2_000).Select(BitConverter.GetBytes));
+        await EchoAsync(
+            udp.Open(peer, ChannelKind.Ordinary, "echo", replies.Name),
+            replies,
+            Enumerable.Range(0, 2_000).Select(BitConverter.GetBytes));
         await EchoAsync(udp.Open(peer, ChannelKind.Bulk, "echo", replies.Name), replies, [Noise(Large), Text(Large)]);
         await EchoBatchesAsync(udp, peer);
         await SendUnreliablyAsync(udp.Open(peer, ChannelKind.Unreliable, "echo", replies.Name), replies);
@@ -40,7 +43,9 @@ internal static class Channels
         Expect.That(await udp.FlushAsync(peer, TimeSpan.FromMinutes(1)), "the peer didn't acknowledge all messages");
         var status = udp.Peers().Single(known => known.Peer == peer);
         Expect.That(status.State == OutboundState.Established, $"the connection is {status.State}");
-        Expect.That(udp.Counters.Of(MessageDropReason.BadEnvelope) == 0, "this node has dropped messages whose envelope it doesn't understand");
+        Expect.That(
+            udp.Counters.Of(MessageDropReason.BadEnvelope) == 0,
+            "this node has dropped messages whose envelope it doesn't understand");
     }
 
     /// <summary>Bytes that can't be compressed.</summary>
@@ -73,7 +78,9 @@ internal static class Channels
         foreach (var payload in sent)
         {
             var result = await (payload.Length < Large ? channel.SendAsync(payload) : channel.SendOwnedAsync(payload));
-            Expect.That(result == SendResult.Accepted, $"a message of {payload.Length} bytes got the result {result} on a channel of kind {channel.Kind}");
+            Expect.That(
+                result == SendResult.Accepted,
+                $"a message of {payload.Length} bytes got the result {result} on a channel of kind {channel.Kind}");
             if (payload.Length == Large)
                 await CompareAsync(payload);
         }
@@ -82,8 +89,11 @@ internal static class Channels
 
         async Task CompareAsync(byte[] payload)
         {
-            var reply = await replies.NextAsync($"the reply to a message of {payload.Length} bytes on a channel of kind {channel.Kind}");
-            Expect.That(reply.AsSpan().SequenceEqual(payload), $"another message than that of {payload.Length} bytes came back on a channel of kind {channel.Kind}");
+            var reply = await replies.NextAsync(
+                $"the reply to a message of {payload.Length} bytes on a channel of kind {channel.Kind}");
+            Expect.That(
+                reply.AsSpan().SequenceEqual(payload),
+                $"another message than that of {payload.Length} bytes came back on a channel of kind {channel.Kind}");
         }
     }
 
@@ -103,12 +113,14 @@ internal static class Channels
                 done.TrySetResult(isInOrder);
         });
         var channel = udp.Open(peer, ChannelKind.Ordinary, "echo", name);
-        ReadOnlyMemory<byte>[] numbers = [.. Enumerable.Range(0, Count).Select(number => (ReadOnlyMemory<byte>)BitConverter.GetBytes(number))];
+        ReadOnlyMemory<byte>[] numbers =
+            [.. Enumerable.Range(0, Count).Select(number => (ReadOnlyMemory<byte>)BitConverter.GetBytes(number))];
         var sent = channel.TrySendBatch(numbers.AsSpan(0, Count / 2));
         Expect.That(sent.Result is SendResult.Accepted or SendResult.BackPressured, $"a batch got the result {sent.Result}");
         sent = await channel.SendBatchAsync(numbers.AsMemory(sent.Accepted));
         Expect.That(sent.Result == SendResult.Accepted, $"a batch got the result {sent.Result}");
-        Expect.That(await done.Task.Arrives("the reply to the last message of a batch"), "the replies to a batch came in another order");
+        Expect.That(
+            await done.Task.Arrives("the reply to the last message of a batch"), "the replies to a batch came in another order");
         udp.Unregister(name);
     }
 

@@ -120,7 +120,8 @@ internal sealed class ClusterNode : INode
 
         // If a new process on a busy machine answers late over UDP, its peer uses TCP until its next attempt.
         await Expect.Becomes(
-            () => _path != RemotePath.Udp || !RemotePeerStatus.Of(_system).Any(known => known.Address == address && known.Path == RemotePath.Tcp),
+            () => _path != RemotePath.Udp
+                || !RemotePeerStatus.Of(_system).Any(known => known.Address == address && known.Path == RemotePath.Tcp),
             "messages use UDP instead of TCP");
         await (topic switch
         {
@@ -154,7 +155,9 @@ internal sealed class ClusterNode : INode
     private async Task CheckHealthAsync()
     {
         var report = await _host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
-        Expect.That(report.Entries.ContainsKey(ActorUdpHostingExtensions.HealthCheck), "there is no health check with the name actor-udp");
+        Expect.That(
+            report.Entries.ContainsKey(ActorUdpHostingExtensions.HealthCheck),
+            "there is no health check with the name actor-udp");
         Expect.That(
             report.Status == HealthStatus.Healthy,
             string.Join("; ", report.Entries.Select(entry => $"{entry.Key}: {entry.Value.Status}, {entry.Value.Description}")));

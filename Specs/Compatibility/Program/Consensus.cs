@@ -13,7 +13,8 @@ internal sealed class Consensus : IConsensusHandler
     private const byte Reply = 2;
 
     private readonly ConsensusTransport _transport;
-    private readonly Channel<(TrafficClass Traffic, byte[] Content)> _replies = System.Threading.Channels.Channel.CreateUnbounded<(TrafficClass, byte[])>();
+    private readonly Channel<(TrafficClass Traffic, byte[] Content)> _replies =
+        System.Threading.Channels.Channel.CreateUnbounded<(TrafficClass, byte[])>();
 
     public Consensus(ActorSystem system, string folder)
     {
@@ -30,7 +31,9 @@ internal sealed class Consensus : IConsensusHandler
             if (message.Payload[0] == Request)
             {
                 // The sender's address was learned from this message.
-                _transport.Send(new MessageHeader(message.Shard, message.To, message.From, batch.Traffic), new Content(Reply, message.Payload[1..].ToArray()));
+                _transport.Send(
+                    new MessageHeader(message.Shard, message.To, message.From, batch.Traffic),
+                    new Content(Reply, message.Payload[1..].ToArray()));
             }
             else
             {
@@ -39,7 +42,8 @@ internal sealed class Consensus : IConsensusHandler
         }
     }
 
-    public void OnUnreachable(UnreachablePeer peer) => Console.Error.WriteLine($"{peer.Peer} ({peer.Reason}): {string.Join(", ", peer.Replicas)}");
+    public void OnUnreachable(UnreachablePeer peer) =>
+        Console.Error.WriteLine($"{peer.Peer} ({peer.Reason}): {string.Join(", ", peer.Replicas)}");
 
     public bool AcceptsSnapshot(Snapshot snapshot) => snapshot.Shard == Shard && snapshot.To == Replica;
 
@@ -53,7 +57,8 @@ internal sealed class Consensus : IConsensusHandler
     }
 
     /// <summary>Sends a snapshot that is produced meanwhile.</summary>
-    public async Task<string> SendAsync(PeerAddress peer, IAsyncEnumerable<ReadOnlyMemory<byte>> blocks, IProgress<long> progress) =>
+    public async Task<string> SendAsync(
+        PeerAddress peer, IAsyncEnumerable<ReadOnlyMemory<byte>> blocks, IProgress<long> progress) =>
         Text(await _transport.SendSnapshotAsync(SnapshotFor(peer), blocks, progress));
 
     /// <summary>Sends a snapshot of files.</summary>
@@ -78,15 +83,20 @@ internal sealed class Consensus : IConsensusHandler
             foreach (var content in contents)
             {
                 var reply = await _replies.Reader.ReadAsync().AsTask().Arrives($"the reply to a message of class {traffic}");
-                Expect.That(reply.Traffic == traffic && reply.Content.AsSpan().SequenceEqual(content), $"another message than that of class {traffic} came back");
+                Expect.That(
+                    reply.Traffic == traffic && reply.Content.AsSpan().SequenceEqual(content),
+                    $"another message than that of class {traffic} came back");
             }
         }
         byte[] log = Channels.Noise(2_000_000), state = Channels.Text(1_000_000);
         FileInfo[] files = [await WriteAsync("log", log), await WriteAsync("state", state)];
         var snapshot = new Snapshot(Shard, Replica, other, Term: 5, Index: 100) { Data = SHA256.HashData([.. log, .. state]) };
-        Check("a snapshot of files", await _transport.SendSnapshotAsync(snapshot, files).Arrives("the end of a snapshot of files"));
+        Check(
+            "a snapshot of files", await _transport.SendSnapshotAsync(snapshot, files).Arrives("the end of a snapshot of files"));
         snapshot = snapshot with { Index = 101 };
-        Check("a snapshot of blocks", await _transport.SendSnapshotAsync(snapshot, Blocks()).Arrives("the end of a snapshot of blocks"));
+        Check(
+            "a snapshot of blocks",
+            await _transport.SendSnapshotAsync(snapshot, Blocks()).Arrives("the end of a snapshot of blocks"));
 
         static void Check(string what, SnapshotResult result) =>
             Expect.That(result.Status == SnapshotStatus.Delivered, $"{what}: {result.Status}, {result.Text}");

@@ -14,7 +14,8 @@ internal static class CustomersExtensions
 
     private const int ShardCount = 12;
 
-    private static readonly IMessageExtractor _extractor = HashCodeMessageExtractor.Create(ShardCount, message => (message as IToEntity)?.Entity);
+    private static readonly IMessageExtractor _extractor =
+        HashCodeMessageExtractor.Create(ShardCount, message => (message as IToEntity)?.Entity);
 
     /// <summary>Nodes with the role have the entities. Clients only send messages to them.</summary>
     public static AkkaConfigurationBuilder WithCustomers(this AkkaConfigurationBuilder akka, bool isClient) => isClient

@@ -13,7 +13,9 @@ internal sealed record Tick(string Source, int Number);
 /// <summary>Asks the actor to confirm that it has received the messages before this one.</summary>
 internal sealed record Confirm;
 
-/// <summary>What a node sends while others are replaced: orders to sharded entities, and numbered messages to ordinary actors.</summary>
+/// <summary>
+/// What a node sends while others are replaced: orders to sharded entities, and numbered messages to ordinary actors.
+/// </summary>
 internal sealed class Load
 {
     private const int OrdersAtATime = 10;
@@ -55,7 +57,8 @@ internal sealed class Load
     public async Task WaitForAnswersAsync(string node)
     {
         var before = _answers.GetValueOrDefault(node);
-        await Expect.Becomes(() => _problem is not null || _answers.GetValueOrDefault(node) > before, $"sharded entities at {node} answer");
+        await Expect.Becomes(
+            () => _problem is not null || _answers.GetValueOrDefault(node) > before, $"sharded entities at {node} answer");
         Expect.That(_problem is null, _problem!);
     }
 
@@ -90,7 +93,9 @@ internal sealed class Load
     {
         var source = sent.Split(' ')[0];
         var count = int.Parse(sent.Split(' ')[1]);
-        await Expect.Becomes(() => _problem is not null || _received.GetValueOrDefault(source) >= count, $"all {count} messages of {source} arrive");
+        await Expect.Becomes(
+            () => _problem is not null || _received.GetValueOrDefault(source) >= count,
+            $"all {count} messages of {source} arrive");
         Expect.That(_problem is null, _problem!);
     }
 

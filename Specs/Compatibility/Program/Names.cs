@@ -59,7 +59,8 @@ internal static class Names
         ActivitySource.AddActivityListener(traces);
 
         Add($"health check {ActorUdpHostingExtensions.HealthCheck}");
-        using ActorSystem a = ActorSystem.Create("a", "akka.loglevel = OFF, akka.stdout-loglevel = OFF"), b = ActorSystem.Create("b", a.Settings.Config);
+        using ActorSystem a = ActorSystem.Create("a", "akka.loglevel = OFF, akka.stdout-loglevel = OFF"),
+            b = ActorSystem.Create("b", a.Settings.Config);
         var receiver = UdpTransport.Get(b);
         var received = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         receiver.Register("orders", (in _) => received.TrySetResult());

@@ -6,8 +6,8 @@ using ActorUdp.TestKit;
 namespace ActorUdp.Compatibility;
 
 /// <summary>
-/// Starts and uses nodes as the specs say. Each line of stdin is a JSON array: an ID, a command and its arguments. The answer is an
-/// array of the ID, "ok" or "failed", and a text. The process ends with stdin, so it can't outlive the specs.
+/// Starts and uses nodes as the specs say. Each line of stdin is a JSON array: an ID, a command and its arguments. The answer is
+/// an array of the ID, "ok" or "failed", and a text. The process ends with stdin, so it can't outlive the specs.
 /// </summary>
 internal static class Nodes
 {

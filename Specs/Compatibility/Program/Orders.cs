@@ -111,7 +111,9 @@ internal sealed class Orders(ActorSystem system, IActorRef customers)
     {
         var props = Props.Create(() => new Clerk()).WithDeploy(new Deploy(new RemoteScope(peer)));
         var remote = system.ActorOf(props);
-        Check(Order.Create(1), await remote.Ask<Receipt>(Order.Create(1)).Arrives("the answer of an actor that was created at the other node"));
+        Check(
+            Order.Create(1),
+            await remote.Ask<Receipt>(Order.Create(1)).Arrives("the answer of an actor that was created at the other node"));
 
         var terminated = new TaskCompletionSource();
         system.ActorOf(Props.Create(() => new Watcher(remote, terminated)));
@@ -127,14 +129,17 @@ internal sealed class Orders(ActorSystem system, IActorRef customers)
     public async Task UseCrowdAsync(Address peer)
     {
         var clerk = await FindAsync(peer);
-        var wrong = await system.ActorOf(Props.Create(() => new Crowd(clerk))).Ask<int>("start").Arrives("the answer to each actor");
+        var wrong = await system.ActorOf(Props.Create(() => new Crowd(clerk)))
+            .Ask<int>("start").Arrives("the answer to each actor");
         Expect.That(wrong == 0, $"{wrong} actors got the answer for another one");
     }
 
     private static void Check(Order sent, Receipt receipt)
     {
         Expect.That(receipt.Text == sent.ToText(), $"an order arrived as {receipt.Text} instead of {sent.ToText()}");
-        Expect.That(receipt.Order.ToText() == sent.ToText(), $"an order came back as {receipt.Order.ToText()} instead of {sent.ToText()}");
+        Expect.That(
+            receipt.Order.ToText() == sent.ToText(),
+            $"an order came back as {receipt.Order.ToText()} instead of {sent.ToText()}");
         Expect.That(!receipt.Clerk.IsNobody(), "an actor reference came back as nobody");
     }
 

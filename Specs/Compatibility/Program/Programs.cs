@@ -17,11 +17,16 @@ internal static class Programs
             case "a cluster with Akka.Hosting":
                 var options = new NodeOptions([]);
                 var first = await ClusterNode.StartAsync(options);
-                await UseAsync(first, await ClusterNode.StartAsync(new NodeOptions([$"seed={first.Address}"])), "asks", "actors", "sharding", "large messages");
+                await UseAsync(
+                    first, await ClusterNode.StartAsync(new NodeOptions([$"seed={first.Address}"])),
+                    "asks", "actors", "sharding", "large messages");
                 break;
             default:
                 options = new NodeOptions([$"folder={folder}"]);
-                await UseAsync(await TransportNode.StartAsync(options), await TransportNode.StartAsync(new NodeOptions([$"folder={Path.Combine(folder, "b")}"])), topic);
+                await UseAsync(
+                    await TransportNode.StartAsync(options),
+                    await TransportNode.StartAsync(new NodeOptions([$"folder={Path.Combine(folder, "b")}"])),
+                    topic);
                 break;
         }
     }

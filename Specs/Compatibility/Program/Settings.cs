@@ -29,7 +29,8 @@ internal static class Settings
         var name = string.Concat(key.Split('-').Select(word => $"{char.ToUpperInvariant(word[0])}{word[1..]}")).Split('.');
         var path = string.Join(':', name.Select(part => $"{char.ToUpperInvariant(part[0])}{part[1..]}").Prepend("ActorUdp"));
         var configuration = new ConfigurationBuilder().AddInMemoryCollection([new(path, value)]).Build();
-        return new AkkaConfigurationBuilder(new ServiceCollection(), "shop").WithActorUdp(configuration.GetSection("ActorUdp")).Configuration.Value;
+        return new AkkaConfigurationBuilder(new ServiceCollection(), "shop")
+            .WithActorUdp(configuration.GetSection("ActorUdp")).Configuration.Value;
     }
 
     private static string Try(string line, Func<Config> read)

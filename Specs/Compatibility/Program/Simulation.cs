@@ -48,7 +48,8 @@ internal static class Simulation
         Expect.That(received is [1], "a message passed an interrupted link");
         network.Between("shop", "warehouse").Heal();
         await network.Until(() => received is [1, 2], _limit);
-        Expect.That(network.Trace.Count > 0 && network.Traffic("shop", "warehouse").Delivered > 0, "the network has traced nothing");
+        Expect.That(
+            network.Trace.Count > 0 && network.Traffic("shop", "warehouse").Delivered > 0, "the network has traced nothing");
         await network.Restart("warehouse");
         await network.Shutdown();
     }

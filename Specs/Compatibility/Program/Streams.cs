@@ -23,21 +23,28 @@ internal static class Streams
         byte[] content = [.. Channels.Noise(1_500_000), .. Channels.Text(1_500_000)];
         await File.WriteAllBytesAsync(path, content);
         long reported = 0;
-        var options = new StreamOptions { Progress = new Report(stored => reported = stored), RateLimit = new StreamRateLimit(1 << 30) };
+        var options =
+            new StreamOptions { Progress = new Report(stored => reported = stored), RateLimit = new StreamRateLimit(1 << 30) };
         var result = await udp.SendStreamAsync(peer, name, new FileInfo(path), options).Arrives("the end of a file");
         Expect.That(result.Status == StreamStatus.Stored, $"a file: {result.Status}, {result.Text}");
         Expect.That(reported == content.Length, $"a file of {content.Length} bytes was stored, but {reported} were reported");
         Expect.That(result.Sha256.Span.SequenceEqual(SHA256.HashData(content)), "a file has another hash");
 
         // The hash tells the receiver that this is another file.
-        result = await udp.SendStreamAsync(peer, name, new MemoryStream(Channels.Noise(content.Length))).Arrives("the refusal of a file");
-        Expect.That(result.Refusal == StreamRefusal.NameExists, $"another file with the same name: {result.Status} {result.Refusal}, {result.Text}");
+        result = await udp.SendStreamAsync(peer, name, new MemoryStream(Channels.Noise(content.Length)))
+            .Arrives("the refusal of a file");
+        Expect.That(
+            result.Refusal == StreamRefusal.NameExists,
+            $"another file with the same name: {result.Status} {result.Refusal}, {result.Text}");
         result = await udp.SendStreamAsync(peer, "../photos.zip", new MemoryStream(content)).Arrives("the refusal of a path");
-        Expect.That(result.Refusal == StreamRefusal.BadName, $"a path in place of a name: {result.Status} {result.Refusal}, {result.Text}");
+        Expect.That(
+            result.Refusal == StreamRefusal.BadName,
+            $"a path in place of a name: {result.Status} {result.Refusal}, {result.Text}");
 
         options = new StreamOptions { Recipient = "hashes", Metadata = SHA256.HashData(content) };
         result = await udp.SendStreamAsync(peer, name, Blocks(content), options).Arrives("the end of a sequence of blocks");
-        Expect.That(result.Status == StreamStatus.Stored, $"a sequence of blocks: {result.Status} {result.Refusal}, {result.Text}");
+        Expect.That(
+            result.Status == StreamStatus.Stored, $"a sequence of blocks: {result.Status} {result.Refusal}, {result.Text}");
 
         // The receiver removes what it has stored: CheckInboxAsync.
         using var cancellation = new CancellationTokenSource();
@@ -48,7 +55,8 @@ internal static class Streams
         };
         try
         {
-            await udp.SendStreamAsync(peer, $"cancelled-{name}", new MemoryStream(content), options, cancellation.Token).Arrives("the end of a cancelled stream");
+            await udp.SendStreamAsync(peer, $"cancelled-{name}", new MemoryStream(content), options, cancellation.Token)
+                .Arrives("the end of a cancelled stream");
             Expect.That(false, "a cancelled stream was stored");
         }
         catch (OperationCanceledException)
@@ -58,7 +66,9 @@ internal static class Streams
 
     /// <summary>Waits until nothing is left of cancelled streams.</summary>
     public static Task CheckInboxAsync(string folder) =>
-        Expect.Becomes(() => Directory.GetFiles(folder, ".*.part").Length == 0, "the receiver removes what it has stored of a cancelled stream");
+        Expect.Becomes(
+            () => Directory.GetFiles(folder, ".*.part").Length == 0,
+            "the receiver removes what it has stored of a cancelled stream");
 
     private static async IAsyncEnumerable<ReadOnlyMemory<byte>> Blocks(byte[] content)
     {
@@ -97,7 +107,8 @@ internal static class Streams
         public override ValueTask CompleteAsync(ReadOnlyMemory<byte> sha256, CancellationToken cancellationToken) =>
             _hash.GetHashAndReset().AsSpan().SequenceEqual(expected.Span) && sha256.Span.SequenceEqual(expected.Span)
                 ? ValueTask.CompletedTask
-                : throw new StreamRefusedException(StreamRefusal.NotAccepted, "the content has another hash than its metadata says");
+                : throw new StreamRefusedException(
+                    StreamRefusal.NotAccepted, "the content has another hash than its metadata says");
 
         public override ValueTask DiscardAsync() => ValueTask.CompletedTask;
 

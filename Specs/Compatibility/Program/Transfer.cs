@@ -1,8 +1,8 @@
 namespace ActorUdp.Compatibility;
 
 /// <summary>
-/// Content that is sent while its receiver or sender is replaced. As blocks, it ends where the specs want it to wait, and can't be read
-/// twice: only receivers that have kept what they stored can continue.
+/// Content that is sent while its receiver or sender is replaced. As blocks, it ends where the specs want it to wait, and can't
+/// be read twice: only receivers that have kept what they stored can continue.
 /// </summary>
 internal sealed class Transfer
 {
@@ -37,7 +37,8 @@ internal sealed class Transfer
     public async Task<string> StoreAsync(long bytes)
     {
         Change(() => _allowed = bytes);
-        await (await Task.WhenAny(_result, WaitAsync(() => _stored >= bytes)).Arrives($"the report that {bytes} bytes are stored"));
+        await (await Task.WhenAny(_result, WaitAsync(() => _stored >= bytes))
+            .Arrives($"the report that {bytes} bytes are stored"));
         Expect.That(!_result.IsCompleted, $"the transfer ended early: {(_result.IsCompleted ? await _result : "")}");
         return $"{Volatile.Read(ref _stored)}";
     }

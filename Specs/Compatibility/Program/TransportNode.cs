@@ -89,7 +89,8 @@ internal sealed class TransportNode : INode
         });
         return transfer;
 
-        static async Task<string> StreamAsync(Task<StreamResult> stream) => $"{(await stream).Status} {(await stream).Text}".TrimEnd();
+        static async Task<string> StreamAsync(Task<StreamResult> stream) =>
+            $"{(await stream).Status} {(await stream).Text}".TrimEnd();
     }
 
     public Task CheckInboxAsync() => Streams.CheckInboxAsync(Path.Combine(_options.Folder, "inbox"));

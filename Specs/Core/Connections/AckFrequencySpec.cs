@@ -13,7 +13,8 @@ public class AckFrequencySpec
     private static readonly TimeSpan _delay = TimeSpan.FromMilliseconds(1);
 
     private readonly byte[] _buffer = new byte[1_400];
-    private readonly Wired _wired = new Wired(ProtocolSettings.Default with { AckEveryPackets = EveryPackets, MaximumAckDelay = _delay }).Connected();
+    private readonly Wired _wired =
+        new Wired(ProtocolSettings.Default with { AckEveryPackets = EveryPackets, MaximumAckDelay = _delay }).Connected();
     private ulong _next = 1_000;
 
     public AckFrequencySpec()
@@ -203,7 +204,11 @@ public class AckFrequencySpec
 
     private void Arrive(ulong number, int threshold, long requestedDelay = 0)
     {
-        var writer = new DatagramWriter(_buffer, Inbound.LocalConnectionId, number) { AckThreshold = threshold, RequestedAckDelay = requestedDelay };
+        var writer = new DatagramWriter(_buffer, Inbound.LocalConnectionId, number)
+        {
+            AckThreshold = threshold,
+            RequestedAckDelay = requestedDelay,
+        };
         writer.TryDatagram(1, out _);
         Assert.Equal(Verdict.Ok, Inbound.OnDatagram(new(_buffer.AsSpan(0, writer.Finish()), _wired.Now)));
         while (Inbound.PollMessage(out _))

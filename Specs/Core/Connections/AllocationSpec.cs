@@ -17,7 +17,8 @@ public class AllocationSpec
     [InlineData(CongestionControl.Bounded, LaneIds.FirstOrdinary, 100, 20_000)]
     [InlineData(CongestionControl.Bounded, LaneIds.Bulk, 60_000, 500)]
     [InlineData(CongestionControl.Bounded, LaneIds.FirstOrdinary, 65_536, 500)]
-    public void Sending_and_receiving_allocates_nothing_after_a_warm_up(CongestionControl control, int channel, int size, int messages) =>
+    public void Sending_and_receiving_allocates_nothing_after_a_warm_up(
+        CongestionControl control, int channel, int size, int messages) =>
         AssertAllocatesNothing(new Loop(Established(control), channel, size), messages);
 
     [Theory]
@@ -36,7 +37,11 @@ public class AllocationSpec
     [InlineData(1 << 20)]
     public void Datagrams_that_refer_to_payloads_allocate_nothing(int size)
     {
-        var loop = new Loop(Established(CongestionControl.Fixed), LaneIds.Bulk, size) { DatagramSize = Datagram.MaximumSize, Refers = true };
+        var loop = new Loop(Established(CongestionControl.Fixed), LaneIds.Bulk, size)
+        {
+            DatagramSize = Datagram.MaximumSize,
+            Refers = true,
+        };
         AssertAllocatesNothing(loop, 200);
         Assert.True(loop.Referred > 500, $"only {loop.Referred} parts were referenced");
     }

@@ -229,12 +229,14 @@ public class InboundConnectionSpec
     public void Acknowledgements_go_to_a_new_path_when_it_has_returned_the_token()
     {
         var peer = new HelloInfo(11, 7, "c", "dialer", "", 4);
-        var inbound = new InboundConnection(ProtocolSettings.Default, new(22, "c", "n", ""), peer, 8, default, _wired.Now, "old", () => 99);
+        var inbound = new InboundConnection(
+            ProtocolSettings.Default, new(22, "c", "n", ""), peer, 8, default, _wired.Now, "old", () => 99);
         Ping("old", 1);
         Assert.Equal("old", Answer());
         Ping("new", 2);
         Assert.Equal("new", Answer());
-        Assert.Equal([(byte)FrameType.PathChallenge, 99, 0, 0, 0, 0, 0, 0, 0], _buffer[PacketHeader.Size..(PacketHeader.Size + 9)]);
+        Assert.Equal(
+            [(byte)FrameType.PathChallenge, 99, 0, 0, 0, 0, 0, 0, 0], _buffer[PacketHeader.Size..(PacketHeader.Size + 9)]);
         Assert.Equal("old", Answer());
         Ping("new", 3, 98);
         Assert.Equal("new", Answer());

@@ -72,7 +72,9 @@ public class OutboundConnectionSpec
             wired.Sent();
             wired.Outbound.OnRefused(wired.Now);
         }
-        Assert.Equal([UnreachableReason.Refused], wired.Events().Where(e => e.Kind == ConnectionEventKind.Unreachable).Select(e => e.Unreachable));
+        Assert.Equal(
+            [UnreachableReason.Refused],
+            wired.Events().Where(e => e.Kind == ConnectionEventKind.Unreachable).Select(e => e.Unreachable));
     }
 
     [Fact]
@@ -302,7 +304,8 @@ public class OutboundConnectionSpec
         wired.Outbound.Abort(UndeliveredReason.Aborted, wired.Now);
         wired.Outbound.OnTimeout(wired.Now);
         Assert.Equal(
-            [ConnectionEventKind.Undelivered, ConnectionEventKind.Watermark, ConnectionEventKind.Closed], wired.Events().Select(e => e.Kind));
+            [ConnectionEventKind.Undelivered, ConnectionEventKind.Watermark, ConnectionEventKind.Closed],
+            wired.Events().Select(e => e.Kind));
     }
 
     [Fact]

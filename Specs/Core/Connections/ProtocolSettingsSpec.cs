@@ -8,12 +8,21 @@ public class ProtocolSettingsSpec
         { ProtocolSettings.Default with { DatagramSize = 1_199 }, nameof(ProtocolSettings.DatagramSize) },
         { ProtocolSettings.Default with { OrdinaryLanes = 3 }, nameof(ProtocolSettings.OrdinaryLanes) },
         { ProtocolSettings.Default with { LowWatermark = 0.8 }, nameof(ProtocolSettings.LowWatermark) },
-        { ProtocolSettings.Default with { InitialWindow = 1 << 14, MaximumWindow = 1 << 13 }, nameof(ProtocolSettings.MaximumWindow) },
+        {
+            ProtocolSettings.Default with { InitialWindow = 1 << 14, MaximumWindow = 1 << 13 },
+            nameof(ProtocolSettings.MaximumWindow)
+        },
         { ProtocolSettings.Default with { BulkShare = 1 }, nameof(ProtocolSettings.BulkShare) },
         { ProtocolSettings.Default with { MaximumAckDelay = TimeSpan.Zero }, nameof(ProtocolSettings.MaximumAckDelay) },
         { ProtocolSettings.Default with { IdleTimeout = TimeSpan.FromSeconds(3) }, nameof(ProtocolSettings.IdleTimeout) },
-        { ProtocolSettings.Default with { UnreachableTimeout = TimeSpan.FromMinutes(1) }, nameof(ProtocolSettings.UnreachableTimeout) },
-        { ProtocolSettings.Default with { HandshakeRetryInterval = TimeSpan.Zero }, nameof(ProtocolSettings.HandshakeRetryInterval) },
+        {
+            ProtocolSettings.Default with { UnreachableTimeout = TimeSpan.FromMinutes(1) },
+            nameof(ProtocolSettings.UnreachableTimeout)
+        },
+        {
+            ProtocolSettings.Default with { HandshakeRetryInterval = TimeSpan.Zero },
+            nameof(ProtocolSettings.HandshakeRetryInterval)
+        },
     };
 
     [Fact]

@@ -4,7 +4,9 @@ using ActorUdp.Specs.Core.Support;
 
 namespace ActorUdp.Specs.Core.Connections;
 
-/// <summary>Another process connects from the address of a peer. Messages that may be replies to it must not go to the old one.</summary>
+/// <summary>
+/// Another process connects from the address of a peer. Messages that may be replies to it must not go to the old one.
+/// </summary>
 public class ReplacedPeerSpec
 {
     private const int Lane = LaneIds.FirstOrdinary;
@@ -83,5 +85,6 @@ public class ReplacedPeerSpec
         return messages;
     }
 
-    private static IEnumerable<int> Lengths(IEnumerable<InboundMessage> messages) => messages.Select(message => message.Payload.Length);
+    private static IEnumerable<int> Lengths(IEnumerable<InboundMessage> messages) =>
+        messages.Select(message => message.Payload.Length);
 }

@@ -67,7 +67,10 @@ public sealed class AddressSearchSpec
         Assert.False(Poll());
     }
 
-    /// <summary>A Hello is due at the same time as a lookup. With another socket or address afterwards, its answer would be lost each time.</summary>
+    /// <summary>
+    /// A Hello is due at the same time as a lookup. With another socket or address afterwards, its answer would be lost each
+    /// time.
+    /// </summary>
     [Fact]
     public void Datagrams_to_a_silent_peer_wait_for_each_lookup()
     {
@@ -127,7 +130,8 @@ public sealed class AddressSearchSpec
         Assert.False(Poll(isBroken: true));
     }
 
-    private bool? Poll(bool hasSocket = true, bool isBroken = false) => _search.Poll(_wired.Outbound, hasSocket, isBroken, _wired.Now);
+    private bool? Poll(bool hasSocket = true, bool isBroken = false) =>
+        _search.Poll(_wired.Outbound, hasSocket, isBroken, _wired.Now);
 
     private void Connect()
     {

@@ -18,11 +18,13 @@ public class EndpointSpec
     public EndpointSpec()
     {
         _connections = new(NewId, maximumInbound: 5, maximumInboundPerHost: 3);
-        var handshake = new ListenerHandshake(ProtocolSettings.Default, _identity, new byte[Cookie.KeySize], new byte[Cookie.KeySize])
+        var handshake = new ListenerHandshake(
+            ProtocolSettings.Default, _identity, new byte[Cookie.KeySize], new byte[Cookie.KeySize])
         {
             Tls = TlsPolicy.Allowed,
         };
-        _endpoint = new(ProtocolSettings.Default, _identity, handshake, _connections, NewId, _ => new FakeExchange(isDialer: false))
+        _endpoint = new(
+            ProtocolSettings.Default, _identity, handshake, _connections, NewId, _ => new FakeExchange(isDialer: false))
         {
             Refuses = dialer => _refused.Contains(dialer.Uid),
             FindOtherAddress = dialed => dialed == "b:1" ? null : "b:1",
@@ -61,7 +63,9 @@ public class EndpointSpec
     public void A_refused_incarnation_is_rejected(bool usesTls)
     {
         _refused.Add(11);
-        Assert.Equal((RejectReason.Refused, "this incarnation of the node has been downed or quarantined; it must be restarted"), Rejection(NewDialer(usesTls)));
+        Assert.Equal(
+            (RejectReason.Refused, "this incarnation of the node has been downed or quarantined; it must be restarted"),
+            Rejection(NewDialer(usesTls)));
     }
 
     [Theory]
@@ -102,7 +106,8 @@ public class EndpointSpec
             _connections.Find(dialer.RemoteConnectionId)!.Connection.OnDatagram(new(_buffer.AsSpan(0, length), _now, "path"));
         }
         Assert.Equal(
-            (RejectReason.TooManyConnections, "this node has reached its limit actor-udp.maximum-inbound-connections-per-host = 3"),
+            (RejectReason.TooManyConnections,
+                "this node has reached its limit actor-udp.maximum-inbound-connections-per-host = 3"),
             Rejection(NewDialer()));
     }
 
@@ -130,7 +135,8 @@ public class EndpointSpec
         var datagram = new byte[100];
         new PacketHeader(PacketType.Data, 77, 1).Write(datagram);
         Datagram.Seal(datagram, datagram.Length - Datagram.TrailerSize);
-        Assert.Equal(8, Enumerable.Range(0, 20).Count(_ => Receive(datagram) is { Verdict: Verdict.UnknownConnection, ReplyLength: > 0 }));
+        Assert.Equal(
+            8, Enumerable.Range(0, 20).Count(_ => Receive(datagram) is { Verdict: Verdict.UnknownConnection, ReplyLength: > 0 }));
         _limits = default;
         Assert.True(Receive(datagram).ReplyLength > 0);
         datagram[50]++;
@@ -162,8 +168,11 @@ public class EndpointSpec
         for (var i = 0; i < 20; i++)
         {
             Poll();
-            foreach (var link in _connections.Inbound.Where(link => link.TakeWelcome() && link.Connection.Peer.ConnectionId == dialer.LocalConnectionId))
+            foreach (var link in _connections.Inbound.Where(
+                link => link.TakeWelcome() && link.Connection.Peer.ConnectionId == dialer.LocalConnectionId))
+            {
                 Answer(dialer, link.Connection.WriteWelcome(_buffer));
+            }
             int length;
             while ((length = _endpoint.PollTransmit(_buffer, _now, out _)) > 0)
                 Answer(dialer, length);

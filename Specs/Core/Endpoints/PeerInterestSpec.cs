@@ -35,7 +35,8 @@ public sealed class PeerInterestSpec
     [InlineData(false, false, Interest.Ended)]
     [InlineData(true, false, Interest.Wanted)]
     [InlineData(false, true, Interest.Wanted)]
-    public void A_peer_that_does_not_answer_is_forgotten_unless_somebody_waits_for_it(bool isKept, bool isExpected, object interest)
+    public void A_peer_that_does_not_answer_is_forgotten_unless_somebody_waits_for_it(
+        bool isKept, bool isExpected, object interest)
     {
         (_use.IsRequested, _use.IsKept, _use.IsExpected) = (true, isKept, isExpected);
         Refuse();

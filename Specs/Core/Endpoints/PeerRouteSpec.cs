@@ -329,7 +329,9 @@ public sealed class PeerRouteSpec
         Assert.Equal(RouteWork.TrySecondPath, _route.Poll(At(11)));
     }
 
-    /// <summary>Random inputs. The owner must never be called in an endless loop, and a peer that answers always gets a connection.</summary>
+    /// <summary>
+    /// Random inputs. The owner must never be called in an endless loop, and a peer that answers always gets a connection.
+    /// </summary>
     [Fact]
     public void Each_peer_that_answers_is_connected_in_the_end()
     {
@@ -345,7 +347,9 @@ public sealed class PeerRouteSpec
                 if (route.NextTimeout is { } due && due.Value > At(now).Value)
                 {
                     route.Poll(due);
-                    Assert.True(route.NextTimeout is not { } next || next.Value > due.Value, $"life {life}: {route.State} is polled without end");
+                    Assert.True(
+                        route.NextTimeout is not { } next || next.Value > due.Value,
+                        $"life {life}: {route.State} is polled without end");
                     now = Math.Max(now, (double)due.Value / MonotonicNanos.PerSecond);
                 }
             }

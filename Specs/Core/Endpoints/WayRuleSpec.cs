@@ -16,7 +16,8 @@ public sealed class WayRuleSpec
     [InlineData(false, false, false, false, "address")]
     [InlineData(false, true, false, false, "flow")]
     [InlineData(false, true, false, true, "address")]
-    public void A_new_message_chooses_its_link(bool namesProcess, bool hasFlow, bool isDelayed, bool isConnectedToAkka, string link) =>
+    public void A_new_message_chooses_its_link(
+        bool namesProcess, bool hasFlow, bool isDelayed, bool isConnectedToAkka, string link) =>
         Assert.Equal(link == "flow", WayRule.UsesFlow(namesProcess, hasFlow, isDelayed, isConnectedToAkka));
 
     [Theory]
@@ -35,7 +36,8 @@ public sealed class WayRuleSpec
         var state = Enum.Parse<RouteState>(route);
         ulong?[] processes = [null, Connected, Other];
 
-        Assert.Equal([forAddress, forConnected, forOther], processes.Select(uid => $"{WayRule.OfNew(state, false, uid, Connected)}"));
+        Assert.Equal(
+            [forAddress, forConnected, forOther], processes.Select(uid => $"{WayRule.OfNew(state, false, uid, Connected)}"));
         Assert.All(processes, uid => Assert.Equal(Way.Outbox, WayRule.OfNew(state, hasBacklog: true, uid, Connected)));
     }
 

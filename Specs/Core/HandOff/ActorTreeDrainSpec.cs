@@ -38,7 +38,8 @@ public sealed class ActorTreeDrainSpec
         Assert.InRange(Drain(at => new(at / 100, true, IsOwn: true), at => new(0, at < 2_000)), 2_490, 2_500);
 
     [Fact]
-    public void Callers_do_not_wait_for_a_long_poll_of_a_leaving_node() => Assert.Equal((3_000, 0), Leave(_ => default, _ => new(0, true)));
+    public void Callers_do_not_wait_for_a_long_poll_of_a_leaving_node() =>
+        Assert.Equal((3_000, 0), Leave(_ => default, _ => new(0, true)));
 
     [Fact]
     public void Steady_traffic_of_an_entity_does_not_hide_the_long_poll_of_its_child()
@@ -51,7 +52,8 @@ public sealed class ActorTreeDrainSpec
     [Theory]
     [InlineData(200, 200)]
     [InlineData(60_000, 500)]
-    public void Only_a_short_timer_is_awaited(int due, int waited) => Assert.Equal(waited, Drain(at => new(0, HasOwnWork: at < due)));
+    public void Only_a_short_timer_is_awaited(int due, int waited) =>
+        Assert.Equal(waited, Drain(at => new(0, HasOwnWork: at < due)));
 
     [Fact]
     public void A_child_that_answers_its_timers_has_no_requests() =>
@@ -79,7 +81,8 @@ public sealed class ActorTreeDrainSpec
         Leave(at => new(at / 100, Kept: Math.Max(0, 50 - (at / 100))), at => new(at / 100, Queued: at < 6_000 ? at / 10 : 0)));
 
     [Fact]
-    public void An_overloaded_entity_is_not_served_on() => Assert.Equal((2_000, 3_000), Leave(at => new(at / 100, Kept: 10 + (at / 100))));
+    public void An_overloaded_entity_is_not_served_on() =>
+        Assert.Equal((2_000, 3_000), Leave(at => new(at / 100, Kept: 10 + (at / 100))));
 
     [Fact]
     public void Steady_work_without_a_backlog_is_left_to_the_drain() =>
@@ -104,7 +107,8 @@ public sealed class ActorTreeDrainSpec
 
             // Two rounds for a short stream, or three periods for a long one.
             var limit = open * each <= 100 && each >= 10 ? 100 : 4_000;
-            Assert.True(served <= limit, $"{open} requests of {each} ms (stash: {isStashed}, child: {isOfChild}) cost {served} ms.");
+            Assert.True(
+                served <= limit, $"{open} requests of {each} ms (stash: {isStashed}, child: {isOfChild}) cost {served} ms.");
 
             // The next request is on its way for a moment.
             ActorLoad Stream(int at)
@@ -122,7 +126,9 @@ public sealed class ActorTreeDrainSpec
     {
         var requests = Requests(3);
 
-        Assert.Equal((12_000, 0), Leave(at => at < 12_000 ? new(at / 80, Kept: 3 - (at / 4_000)) { FirstStashed = requests[at / 4_000] } : default));
+        Assert.Equal(
+            (12_000, 0),
+            Leave(at => at < 12_000 ? new(at / 80, Kept: 3 - (at / 4_000)) { FirstStashed = requests[at / 4_000] } : default));
     }
 
     [Fact]
@@ -172,7 +178,8 @@ public sealed class ActorTreeDrainSpec
     }
 
     [Fact]
-    public void A_backlog_that_moves_is_no_standstill() => Assert.Equal(100, Standstill(at => new(at / 100, Kept: 50 - (at / 100))));
+    public void A_backlog_that_moves_is_no_standstill() =>
+        Assert.Equal(100, Standstill(at => new(at / 100, Kept: 50 - (at / 100))));
 
     [Theory]
     [InlineData(100)]
@@ -209,7 +216,8 @@ public sealed class ActorTreeDrainSpec
     private static StashedMessage[] Requests(int count) =>
         [.. Enumerable.Range(0, count + 1).Select(_ => new StashedMessage(new(), Sender: null))];
 
-    private static int Drain(Func<int, ActorLoad> entity, Func<int, ActorLoad>? child = null) => Wait(entity, child, serves: false).Closed;
+    private static int Drain(Func<int, ActorLoad> entity, Func<int, ActorLoad>? child = null) =>
+        Wait(entity, child, serves: false).Closed;
 
     private static (int Served, int Closed) Leave(Func<int, ActorLoad> entity, Func<int, ActorLoad>? child = null) =>
         Wait(entity, child, serves: true);
@@ -217,7 +225,8 @@ public sealed class ActorTreeDrainSpec
     private static (int Served, int Closed) Wait(Func<int, ActorLoad> entity, Func<int, ActorLoad>? child, bool serves)
     {
         var at = 0;
-        var trees = new ActorTrees<bool>(isChild => isChild || child is null ? [] : [true], isChild => (isChild ? child! : entity)(at));
+        var trees = new ActorTrees<bool>(
+            isChild => isChild || child is null ? [] : [true], isChild => (isChild ? child! : entity)(at));
         var backlogs = new Backlogs<bool>(trees, () => [false]);
 
         // The last round only confirms that nothing is left.

@@ -14,7 +14,8 @@ public sealed class BacklogPaceSpec
 
     [Fact]
     public void The_time_before_a_backlog_does_not_count_for_its_pace() =>
-        Assert.Equal(2_000, NeededAfter(2_000, at => at is >= 100 and < 1_500 ? default : new(at / 50, IsRunning: true, Queued: 40)));
+        Assert.Equal(
+            2_000, NeededAfter(2_000, at => at is >= 100 and < 1_500 ? default : new(at / 50, IsRunning: true, Queued: 40)));
 
     [Fact]
     public void The_slowest_actor_of_a_tree_counts() =>
@@ -32,7 +33,8 @@ public sealed class BacklogPaceSpec
     private static long NeededAfter(int end, Func<int, ActorLoad> singleton, Func<int, ActorLoad>? child = null)
     {
         var (at, needed) = (0, 0L);
-        var trees = new ActorTrees<bool>(isChild => isChild || child is null ? [] : [true], isChild => (isChild ? child! : singleton)(at));
+        var trees = new ActorTrees<bool>(
+            isChild => isChild || child is null ? [] : [true], isChild => (isChild ? child! : singleton)(at));
         var pace = new BacklogPace<bool>(trees);
         for (; at <= end; at += 10)
             needed = pace.TimeNeeded([false], at * MonotonicNanos.PerMillisecond);

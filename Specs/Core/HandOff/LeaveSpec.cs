@@ -120,7 +120,8 @@ public sealed class LeaveSpec
     [InlineData(false, 6_000, 8_990, false)]
     [InlineData(false, 5_990, 9_000, false)]
     [InlineData(true, 9_000, 9_000, false)]
-    public void By_default_a_region_that_its_coordinator_ignores_stops_when_Akkas_would(bool waitsLong, int ignoredFor, int now, bool stops)
+    public void By_default_a_region_that_its_coordinator_ignores_stops_when_Akkas_would(
+        bool waitsLong, int ignoredFor, int now, bool stops)
     {
         var leave = new Leave<string>(_node, _node, new(30_000 * Millisecond), () => new(_ => [], _load), waitsLong);
 
@@ -132,7 +133,8 @@ public sealed class LeaveSpec
     [Fact]
     public void Whatever_happens_it_ends_within_the_grace_period_and_at_once_when_it_is_downed()
     {
-        var facts = Array.FindAll(typeof(FakeLeavingNode).GetProperties(), fact => fact.CanWrite && fact.PropertyType == typeof(bool));
+        var facts = Array.FindAll(
+            typeof(FakeLeavingNode).GetProperties(), fact => fact.CanWrite && fact.PropertyType == typeof(bool));
         for (var seed = 0; seed < 500; seed++)
         {
             var random = new Random(seed);
@@ -164,12 +166,16 @@ public sealed class LeaveSpec
     [InlineData(9_000, 0, 9_000, 500)]
     [InlineData(900, 800, 1_200, 1_200)]
     [InlineData(9_000, 0, 0, 2_000)]
-    public void A_singleton_stops_after_its_last_messages_or_half_a_second_of_work(int confirmedAt, int from, int until, int stopsAt)
+    public void A_singleton_stops_after_its_last_messages_or_half_a_second_of_work(
+        int confirmedAt, int from, int until, int stopsAt)
     {
         var handOver = new HandOver(askedAt: 0);
 
-        while (!handOver.IsOver(_now >= confirmedAt, _now >= from && _now < until ? new(1, 0, 0, true) : default, _now * Millisecond))
+        while (!handOver.IsOver(
+            _now >= confirmedAt, _now >= from && _now < until ? new(1, 0, 0, true) : default, _now * Millisecond))
+        {
             _now += 10;
+        }
 
         Assert.Equal(stopsAt, _now);
     }

@@ -9,7 +9,12 @@ public sealed class ProxyHoldSpec
     [Fact]
     public void It_holds_from_the_leave_until_the_next_singleton_is_found() => Assert.Equal(
         [false, true, true, false],
-        [Holds(SingletonHome.Unknown), Holds(SingletonHome.Leaves), Holds(SingletonHome.Unknown, 20), Holds(SingletonHome.Stays)]);
+        [
+            Holds(SingletonHome.Unknown),
+            Holds(SingletonHome.Leaves),
+            Holds(SingletonHome.Unknown, 20),
+            Holds(SingletonHome.Stays),
+        ]);
 
     [Fact]
     public void A_leave_that_is_stuck_holds_only_when_it_continues() => Assert.Equal(

@@ -21,11 +21,13 @@ public class HandshakeTableSpec
             OutboundInput.Drained, OutboundInput.FlushTimedOut, OutboundInput.PeerReplaced, OutboundInput.Aborted),
         .. In(
             OutboundState.Established, OutboundInput.DataReceived, OutboundInput.ResetReceived, OutboundInput.CloseReceived,
-            OutboundInput.PeerReplaced, OutboundInput.Refused, OutboundInput.PeerSilent, OutboundInput.GiveUp, OutboundInput.CloseRequested,
+            OutboundInput.PeerReplaced, OutboundInput.Refused, OutboundInput.PeerSilent,
+            OutboundInput.GiveUp, OutboundInput.CloseRequested,
             OutboundInput.Aborted),
         .. In(
             OutboundState.Suspended, OutboundInput.DataReceived, OutboundInput.ResetReceived, OutboundInput.CloseReceived,
-            OutboundInput.PeerReplaced, OutboundInput.Refused, OutboundInput.GiveUp, OutboundInput.CloseRequested, OutboundInput.Aborted),
+            OutboundInput.PeerReplaced, OutboundInput.Refused, OutboundInput.GiveUp,
+            OutboundInput.CloseRequested, OutboundInput.Aborted),
         .. In(
             OutboundState.BackingOff, OutboundInput.BackOffElapsed, OutboundInput.GiveUp, OutboundInput.CloseRequested,
             OutboundInput.Drained, OutboundInput.FlushTimedOut, OutboundInput.Aborted),

@@ -39,7 +39,8 @@ public class ListenerHandshakeSpec
     {
         var identity = new LocalIdentity(1, "c", "n", "");
         ResetToken TokenOf(string address) => new ListenerHandshake(
-            ProtocolSettings.Default, identity, new byte[Cookie.KeySize], ListenerHandshake.DeriveResetKey("secret", address)).TokenOf(7);
+            ProtocolSettings.Default, identity, new byte[Cookie.KeySize], ListenerHandshake.DeriveResetKey("secret", address))
+            .TokenOf(7);
         Assert.Equal(TokenOf("a:1"), TokenOf("a:1"));
         Assert.NotEqual(TokenOf("a:1"), TokenOf("b:1"));
     }
@@ -127,7 +128,8 @@ public class ListenerHandshakeSpec
     private static (Verdict Verdict, bool IsProven) Receive(Wired wired, byte[] hello, ReadOnlySpan<byte> source) =>
         Receive(wired, hello, source, out _);
 
-    private static (Verdict Verdict, bool IsProven) Receive(Wired wired, byte[] hello, ReadOnlySpan<byte> source, out byte[] reply)
+    private static (Verdict Verdict, bool IsProven) Receive(
+        Wired wired, byte[] hello, ReadOnlySpan<byte> source, out byte[] reply)
     {
         var buffer = new byte[1_200];
         var (verdict, length, dialer) = wired.Listener.OnHello(hello, source, wired.Now, buffer);

@@ -4,7 +4,9 @@ using ActorUdp.Specs.Core.Support;
 
 namespace ActorUdp.Specs.Core.Handshake;
 
-/// <summary>The handshakes that releases before 0.9.0 send. <c>RefusalSpec</c> of the compatibility checks runs the real ones.</summary>
+/// <summary>
+/// The handshakes that releases before 0.9.0 send. <c>RefusalSpec</c> of the compatibility checks runs the real ones.
+/// </summary>
 public class OldReleaseSpec
 {
     private const string Step = "upgrade all nodes to 0.9.0 first";
@@ -65,7 +67,8 @@ public class OldReleaseSpec
         var rejected = Assert.Single(events, e => e.Kind == ConnectionEventKind.Rejected);
         Assert.Equal(RejectReason.VersionMismatch, rejected.Reject);
         Assert.Contains(Step, rejected.Text, StringComparison.Ordinal);
-        Assert.Equal(UndeliveredReason.Rejected, Assert.Single(events, e => e.Kind == ConnectionEventKind.Undelivered).Undelivered);
+        Assert.Equal(
+            UndeliveredReason.Rejected, Assert.Single(events, e => e.Kind == ConnectionEventKind.Undelivered).Undelivered);
         Assert.Equal(OutboundState.BackingOff, _wired.Outbound.State);
     }
 

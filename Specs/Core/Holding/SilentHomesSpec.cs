@@ -112,7 +112,8 @@ public sealed class SilentHomesSpec
     public void An_actor_without_a_buffer_holds_nothing() =>
         Assert.False(new SilentHomes<int, string>(_region, Second, most: 0, _memory).TryHold("1", "a", 1, 0));
 
-    private void Hold(params int[] messages) => Assert.All(messages, message => Assert.True(_homes.TryHold("1", "a", message, 0)));
+    private void Hold(params int[] messages) =>
+        Assert.All(messages, message => Assert.True(_homes.TryHold("1", "a", message, 0)));
 
     private sealed class Region : IHoldingActor<int, string>
     {

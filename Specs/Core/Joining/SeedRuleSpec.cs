@@ -50,7 +50,8 @@ public sealed class SeedRuleSpec
     public void However_late_the_attempt_begins_the_seed_node_gets_all_its_rounds()
     {
         Action<SeedRule>[] attempts = [rule => rule.OnTried(), rule => rule.OnLife(Seed, 1), rule => rule.OnOther(Other)];
-        foreach (var (late, attempt) in Enumerable.Range(0, (int)SilenceLimit).SelectMany(_ => attempts, (late, one) => (late, one)))
+        foreach (var (late, attempt) in Enumerable.Range(0, (int)SilenceLimit)
+            .SelectMany(_ => attempts, (late, one) => (late, one)))
         {
             var rule = new SeedRule(hasTcp: true, usesTls: false, SilenceLimit);
             Assert.Equal(late, RoundsOf(rule, most: late));

@@ -61,7 +61,8 @@ public class ConcurrentLogSpec
         while (accepted[producer] < 40_000)
         {
             var length = random.Next(500) == 0 ? random.Next(message.Length) : random.Next(300);
-            if (log.Append(message.AsSpan(0, length / 2), message.AsSpan(0, length - length / 2), default, 0, out _) != SendResult.Accepted)
+            if (log.Append(message.AsSpan(0, length / 2), message.AsSpan(0, length - length / 2), default, 0, out _)
+                != SendResult.Accepted)
             {
                 Thread.Yield();
                 continue;

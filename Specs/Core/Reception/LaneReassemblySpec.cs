@@ -199,7 +199,8 @@ public class LaneReassemblySpec
             stream.Release();
         }
         stream.Trim();
-        return received.Count == messages.Length && received.Zip(messages).All(pair => pair.First.AsSpan().SequenceEqual(pair.Second))
+        return received.Count == messages.Length
+            && received.Zip(messages).All(pair => pair.First.AsSpan().SequenceEqual(pair.Second))
             && stream.Buffered == 0 && stream.Consumed == log.Length;
     }
 

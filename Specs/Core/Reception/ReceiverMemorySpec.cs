@@ -11,7 +11,8 @@ public class ReceiverMemorySpec
 
     private static readonly MonotonicNanos _now = new(MonotonicNanos.PerSecond);
 
-    private readonly ProtocolSettings _settings = ProtocolSettings.Default with { InitialWindow = 256 << 10, MaximumWindow = 256 << 10 };
+    private readonly ProtocolSettings _settings =
+        ProtocolSettings.Default with { InitialWindow = 256 << 10, MaximumWindow = 256 << 10 };
     private readonly byte[] _buffer = new byte[Datagram.MaximumSize];
     private ulong _number;
 
@@ -62,7 +63,8 @@ public class ReceiverMemorySpec
     }
 
     private InboundConnection Accept(int lanes) => new(
-        _settings, new LocalIdentity(22, "c", "listener", ""), new HelloInfo(11, 2_001, "c", "dialer", "", lanes), Id, new ResetToken(1, 2), _now);
+        _settings, new LocalIdentity(22, "c", "listener", ""),
+        new HelloInfo(11, 2_001, "c", "dialer", "", lanes), Id, new ResetToken(1, 2), _now);
 
     private int InitialWindowOf(InboundConnection inbound)
     {

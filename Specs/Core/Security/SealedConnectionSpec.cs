@@ -161,7 +161,8 @@ public class SealedConnectionSpec
         static byte[] ResetOf(string address, ulong id)
         {
             var listener = new ListenerHandshake(
-                ProtocolSettings.Default, new(33, "c", "other", ""), new byte[Cookie.KeySize], ListenerHandshake.DeriveResetKey("c", address));
+                ProtocolSettings.Default, new(33, "c", "other", ""),
+                new byte[Cookie.KeySize], ListenerHandshake.DeriveResetKey("c", address));
             var reset = new byte[ResetMessage.DatagramSize];
             return reset[..listener.WriteReset(reset, id, 100)];
         }

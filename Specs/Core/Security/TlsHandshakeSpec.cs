@@ -11,13 +11,15 @@ public class TlsHandshakeSpec
     [Theory]
     [InlineData(true, TlsPolicy.Refused, "this node doesn't use TLS")]
     [InlineData(false, TlsPolicy.Required, "this node requires TLS")]
-    internal void Nodes_with_and_without_TLS_refuse_each_other_and_keep_their_messages(bool usesTls, TlsPolicy accepts, string text)
+    internal void Nodes_with_and_without_TLS_refuse_each_other_and_keep_their_messages(
+        bool usesTls, TlsPolicy accepts, string text)
     {
         var wired = new Wired(usesTls: usesTls, accepts: accepts);
         wired.Outbound.Open(wired.Now);
         Assert.Equal(SendResult.Accepted, wired.Send(Lane, 10));
         wired.Exchange();
-        var rejected = Assert.Single(wired.Events(), e => e.Kind is ConnectionEventKind.Rejected or ConnectionEventKind.Undelivered);
+        var rejected = Assert.Single(
+            wired.Events(), e => e.Kind is ConnectionEventKind.Rejected or ConnectionEventKind.Undelivered);
         Assert.Equal((RejectReason.TlsMismatch, text), (rejected.Reject, rejected.Text));
         Assert.Equal(OutboundState.BackingOff, wired.Outbound.State);
         Assert.False(wired.Outbound.IsDrained);
@@ -58,7 +60,8 @@ public class TlsHandshakeSpec
             wired.HandshakeAnswers().ForEach(answer => wired.Outbound.OnDatagram(new(answer, wired.Now)));
         }
         Assert.Null(wired.Inbound);
-        var rejected = Assert.Single(wired.Events(), e => e.Kind is ConnectionEventKind.Rejected or ConnectionEventKind.Undelivered);
+        var rejected = Assert.Single(
+            wired.Events(), e => e.Kind is ConnectionEventKind.Rejected or ConnectionEventKind.Undelivered);
         Assert.Equal(RejectReason.TlsMismatch, rejected.Reject);
         Assert.False(wired.Outbound.IsDrained);
     }

@@ -6,7 +6,8 @@ public class IncomingStreamSpec
 {
     private const uint Window = 1 << 20;
 
-    private static readonly StreamFrame.Offer _offer = new(Guid.NewGuid(), 1, Guid.NewGuid(), StreamFrame.Offer.UnknownLength, "name", default);
+    private static readonly StreamFrame.Offer _offer =
+        new(Guid.NewGuid(), 1, Guid.NewGuid(), StreamFrame.Offer.UnknownLength, "name", default);
 
     private readonly IncomingStream _stream = new(_offer, Window);
 

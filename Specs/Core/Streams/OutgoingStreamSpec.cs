@@ -13,7 +13,8 @@ public class OutgoingStreamSpec
     private readonly OutgoingStream _stream;
     private MonotonicNanos _now = new(1_000);
 
-    public OutgoingStreamSpec() => _stream = new OutgoingStream(Guid.NewGuid(), Guid.NewGuid(), "name", Length, default, _giveUp, _now);
+    public OutgoingStreamSpec() =>
+        _stream = new OutgoingStream(Guid.NewGuid(), Guid.NewGuid(), "name", Length, default, _giveUp, _now);
 
     [Fact]
     public void Nothing_is_sent_before_the_offer_is_accepted()

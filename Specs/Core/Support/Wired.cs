@@ -24,8 +24,10 @@ internal sealed class Wired
         _listener = new(uid, "c", "listener", "");
         _settings = settings ?? ProtocolSettings.Default;
         var tls = usesTls ? new OutboundTls(() => new FakeExchange(isDialer: true), "b:1") : null;
-        Outbound = outbound ?? new(_settings, dialer ?? new(11, "c", "dialer", ""), () => ++_lastId, 1, Now, tls) { Refuses = refuses };
-        Listener = new(_settings, _listener, new byte[Cookie.KeySize], ListenerHandshake.DeriveResetKey("c", "")) { Tls = accepts };
+        Outbound = outbound
+            ?? new(_settings, dialer ?? new(11, "c", "dialer", ""), () => ++_lastId, 1, Now, tls) { Refuses = refuses };
+        Listener =
+            new(_settings, _listener, new byte[Cookie.KeySize], ListenerHandshake.DeriveResetKey("c", "")) { Tls = accepts };
         Handshakes = new(_settings, Listener, _ => new FakeExchange(isDialer: false), () => ++_lastId);
     }
 
@@ -57,10 +59,15 @@ internal sealed class Wired
         Handshakes.OnTimeout(Now);
         while (Handshakes.PollAuthenticated(out var handshake))
         {
-            if (Inbound is { } known && (known.Peer.Uid, known.Peer.ConnectionId) == (handshake.Dialer.Uid, handshake.Dialer.ConnectionId))
+            if (Inbound is { } known
+                && (known.Peer.Uid, known.Peer.ConnectionId) == (handshake.Dialer.Uid, handshake.Dialer.ConnectionId))
+            {
                 handshake.Reject(RejectReason.Unspecified, "");
+            }
             else
+            {
                 handshake.Accept(Accept(handshake.Dialer));
+            }
         }
         return All((out byte[] next) => (next = _buffer[..Handshakes.PollTransmit(_buffer, Now, out _)]).Length > 0);
     }
@@ -110,7 +117,8 @@ internal sealed class Wired
     }
 
     private InboundConnection Accept(HelloInfo hello) =>
-        Inbound = new InboundConnection(_settings, _listener, hello, ++_lastId, Listener.TokenOf(_lastId), Now, "source", () => ++_lastId);
+        Inbound = new InboundConnection(
+            _settings, _listener, hello, ++_lastId, Listener.TokenOf(_lastId), Now, "source", () => ++_lastId);
 
     private static List<T> All<T>(Poll<T> poll)
     {

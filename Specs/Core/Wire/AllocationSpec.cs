@@ -50,12 +50,18 @@ public class AllocationSpec
             Cookie = _cookieBytes,
             NodeName = "n"u8,
         }.Write(_buffer, 7, 0);
-        if (Datagram.Open(_buffer.AsSpan(0, length), out _, out var body) != Verdict.Ok || HelloMessage.Read(body, out var hello) != Verdict.Ok)
+        if (Datagram.Open(_buffer.AsSpan(0, length), out _, out var body) != Verdict.Ok
+            || HelloMessage.Read(body, out var hello) != Verdict.Ok)
+        {
             return 0;
+        }
         var total = hello.Cookie.Length;
         length = new RetryMessage { Uid = 5, Cookie = _cookieBytes }.Write(_buffer, 7, 0);
-        if (Datagram.Open(_buffer.AsSpan(0, length), out _, out body) != Verdict.Ok || RetryMessage.Read(body, out var retry) != Verdict.Ok)
+        if (Datagram.Open(_buffer.AsSpan(0, length), out _, out body) != Verdict.Ok
+            || RetryMessage.Read(body, out var retry) != Verdict.Ok)
+        {
             return 0;
+        }
         return total + retry.Cookie.Length;
     });
 

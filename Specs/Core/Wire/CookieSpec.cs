@@ -28,8 +28,10 @@ public class CookieSpec
     [Fact]
     public void A_cookie_is_valid_for_one_address_only()
     {
-        Assert.Equal(Verdict.BadCookie, Cookie.Validate(_cookie, _key, [], [127, 0, 0, 2, 0x1F, 0x90], ConnectionId, Uid, Made, Lifetime));
-        Assert.Equal(Verdict.BadCookie, Cookie.Validate(_cookie, _key, [], [127, 0, 0, 1, 0x1F, 0x91], ConnectionId, Uid, Made, Lifetime));
+        Assert.Equal(
+            Verdict.BadCookie, Cookie.Validate(_cookie, _key, [], [127, 0, 0, 2, 0x1F, 0x90], ConnectionId, Uid, Made, Lifetime));
+        Assert.Equal(
+            Verdict.BadCookie, Cookie.Validate(_cookie, _key, [], [127, 0, 0, 1, 0x1F, 0x91], ConnectionId, Uid, Made, Lifetime));
         Assert.Equal(Verdict.BadCookie, Cookie.Validate(_cookie, _key, [], [], ConnectionId, Uid, Made, Lifetime));
     }
 
@@ -49,8 +51,11 @@ public class CookieSpec
     public void A_cookie_remains_valid_after_one_rotation_of_the_key_but_not_after_two()
     {
         Assert.Equal(Verdict.Ok, Cookie.Validate(_cookie, _otherKey, _key, _source, ConnectionId, Uid, Made, Lifetime));
-        Assert.Equal(Verdict.StaleCookie, Cookie.Validate(_cookie, _otherKey, _key, _source, ConnectionId, Uid, Made + Lifetime + 1, Lifetime));
-        Assert.Equal(Verdict.BadCookie, Cookie.Validate(_cookie, new byte[32], _otherKey, _source, ConnectionId, Uid, Made, Lifetime));
+        Assert.Equal(
+            Verdict.StaleCookie,
+            Cookie.Validate(_cookie, _otherKey, _key, _source, ConnectionId, Uid, Made + Lifetime + 1, Lifetime));
+        Assert.Equal(
+            Verdict.BadCookie, Cookie.Validate(_cookie, new byte[32], _otherKey, _source, ConnectionId, Uid, Made, Lifetime));
     }
 
     [Fact]
@@ -75,7 +80,11 @@ public class CookieSpec
     public void A_cookie_of_any_other_length_is_invalid()
     {
         for (var length = 0; length < Cookie.Size; length++)
-            Assert.Equal(Verdict.BadCookie, Cookie.Validate(_cookie.AsSpan(0, length), _key, [], _source, ConnectionId, Uid, Made, Lifetime));
+        {
+            Assert.Equal(
+                Verdict.BadCookie,
+                Cookie.Validate(_cookie.AsSpan(0, length), _key, [], _source, ConnectionId, Uid, Made, Lifetime));
+        }
         Assert.Equal(Verdict.BadCookie, Cookie.Validate([.. _cookie, 0], _key, [], _source, ConnectionId, Uid, Made, Lifetime));
     }
 

@@ -39,7 +39,8 @@ public class DatagramWriterSpec
         {
             var writer = new DatagramWriter(new byte[size], 1, 1);
             Assert.True(writer.TryStream(2, offset, 1000, out var data));
-            Assert.Equal(size - Datagram.MinimumSize, DatagramWriter.StreamOverhead(offset, data.Length) + data.Length + writer.Remaining);
+            Assert.Equal(
+                size - Datagram.MinimumSize, DatagramWriter.StreamOverhead(offset, data.Length) + data.Length + writer.Remaining);
             // One byte may remain if another byte of data would need a longer length field.
             Assert.True(writer.Remaining <= 1, $"{writer.Remaining} bytes left of {size}");
         }
@@ -91,7 +92,8 @@ public class DatagramWriterSpec
     [Fact]
     public void Invalid_arguments_throw()
     {
-        Assert.Throws<ArgumentOutOfRangeException>(() => { _ = new DatagramWriter(new byte[Datagram.AckElicitingMinimumSize - 1], 1, 1); });
+        Assert.Throws<ArgumentOutOfRangeException>(
+            () => { _ = new DatagramWriter(new byte[Datagram.AckElicitingMinimumSize - 1], 1, 1); });
         Assert.Throws<ArgumentOutOfRangeException>(() => { _ = new DatagramWriter(new byte[100], 1, VarInt.MaxValue + 1); });
         Assert.Throws<ArgumentOutOfRangeException>(() => new DatagramWriter(new byte[100], 1, 1).TryStream(0, 0, 0, out _));
         Assert.Throws<ArgumentOutOfRangeException>(() => new DatagramWriter(new byte[100], 1, 1).TryDatagram(-1, out _));

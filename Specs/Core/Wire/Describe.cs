@@ -12,9 +12,10 @@ internal static class Describe
         var verdict = protection.Open(datagram, 0, out var header, out var body);
         if (verdict != Verdict.Ok)
             return [verdict.ToString()];
-        var first = $"{(isSealed ? PacketType.Sealed : header.Type)} connection={header.ConnectionId:x16} number={header.PacketNumber}"
-            + (header.AckThreshold == AckThreshold.Minimum ? "" : $" threshold={header.AckThreshold}")
-            + (header.RequestedAckDelay == 0 ? "" : $" patience={header.RequestedAckDelay / 1_000_000}ms");
+        var first =
+            $"{(isSealed ? PacketType.Sealed : header.Type)} connection={header.ConnectionId:x16} number={header.PacketNumber}"
+                + (header.AckThreshold == AckThreshold.Minimum ? "" : $" threshold={header.AckThreshold}")
+                + (header.RequestedAckDelay == 0 ? "" : $" patience={header.RequestedAckDelay / 1_000_000}ms");
         var rest = header.Type switch
         {
             PacketType.Hello => Hello(body),

@@ -81,7 +81,10 @@ public class FrameReaderSpec
     public void An_acknowledgement_has_at_most_64_ranges()
     {
         static byte[] Ack(int further) =>
-            [0x02, 0x47, 0xD0, 0x00, .. (further < 64 ? [(byte)further] : new byte[] { 0x40, (byte)further }), 0x00, .. new byte[2 * further]];
+            [
+                0x02, 0x47, 0xD0, 0x00, .. (further < 64 ? [(byte)further] : new byte[] { 0x40, (byte)further }),
+                0x00, .. new byte[2 * further],
+            ];
         Assert.Equal(Verdict.Ok, Frames.ReadAll(Ack(63)));
         Assert.Equal(Verdict.BadFrame, Frames.ReadAll(Ack(64)));
     }
@@ -119,5 +122,6 @@ public class FrameReaderSpec
 
     [Fact]
     public void One_invalid_frame_makes_the_whole_datagram_invalid() =>
-        Assert.Equal(Verdict.BadChannel, FrameReader.Check([0x01, 0x08, 0x42, 0x00, 0x01, 0xFF, 0x01], ConnectionSide.Dialer, out _));
+        Assert.Equal(
+            Verdict.BadChannel, FrameReader.Check([0x01, 0x08, 0x42, 0x00, 0x01, 0xFF, 0x01], ConnectionSide.Dialer, out _));
 }

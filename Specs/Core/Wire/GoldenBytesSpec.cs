@@ -4,7 +4,9 @@ using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Specs.Core.Wire;
 
-/// <summary>The files in Golden/ specify the bytes of every packet, frame and message of streams, for writers and readers.</summary>
+/// <summary>
+/// The files in Golden/ specify the bytes of every packet, frame and message of streams, for writers and readers.
+/// </summary>
 public class GoldenBytesSpec
 {
     private const ulong DialerId = 0x1122334455667788;
@@ -36,13 +38,16 @@ public class GoldenBytesSpec
         ["frame-close"] = () => FirstBytes(2, (ref w) => w.TryClose(CloseReason.Shutdown)),
         ["packet-hello"] = () => Hello([], 0),
         ["packet-hello-cookie"] = () => Hello(_someCookie, 1),
-        ["packet-retry"] = () => Written(target => new RetryMessage { Uid = ListenerUid, Cookie = _someCookie }.Write(target, DialerId, 0)),
+        ["packet-retry"] = () =>
+            Written(target => new RetryMessage { Uid = ListenerUid, Cookie = _someCookie }.Write(target, DialerId, 0)),
         ["packet-welcome"] = () => Written(target => Welcome(target, default)),
         ["packet-hello-fields"] = () => Hello(_someCookie, 1, hasFields: true),
         ["packet-retry-fields"] = () =>
-            Written(target => new RetryMessage { Uid = ListenerUid, Cookie = _someCookie, Fields = Fields }.Write(target, DialerId, 0)),
+            Written(target =>
+                new RetryMessage { Uid = ListenerUid, Cookie = _someCookie, Fields = Fields }.Write(target, DialerId, 0)),
         ["packet-retry-system"] = () => Written(target =>
-            new RetryMessage { Uid = ListenerUid, Cookie = _someCookie, Fields = Fields with { System = "shop"u8 } }.Write(target, DialerId, 0)),
+            new RetryMessage { Uid = ListenerUid, Cookie = _someCookie, Fields = Fields with { System = "shop"u8 } }
+                .Write(target, DialerId, 0)),
         ["packet-welcome-fields"] = () => Written(target => Welcome(target, Fields)),
         ["packet-reject"] = () => Written(target => new RejectMessage
         {
@@ -54,13 +59,16 @@ public class GoldenBytesSpec
         ["packet-data"] = () => Frames.Data(ListenerId, 70000,
             (ref w) => Frames.Stream(ref w, LaneIds.Control, 0, "\u0005Hello"u8),
             (ref w) => w.TryPing()),
-        ["packet-data-patience"] = () => Frames.Data(ListenerId, 70000, (ref w) => (w.RequestedAckDelay = 8_000_000) > 0, (ref w) => w.TryPing()),
-        ["packet-data-threshold"] = () => Frames.Data(ListenerId, 70000, (ref w) => (w.AckThreshold = 16) > 0, (ref w) => w.TryPing()),
+        ["packet-data-patience"] = () =>
+            Frames.Data(ListenerId, 70000, (ref w) => (w.RequestedAckDelay = 8_000_000) > 0, (ref w) => w.TryPing()),
+        ["packet-data-threshold"] = () =>
+            Frames.Data(ListenerId, 70000, (ref w) => (w.AckThreshold = 16) > 0, (ref w) => w.TryPing()),
         ["packet-data-ack"] = () => Frames.Data(DialerId, 3,
             (ref w) => w.TryAck(12, [new AckRange(0, 5)]),
             (ref w) => w.TryWindow(LaneIds.Control, 256 << 10)),
         ["packet-handshake"] = () => Written(target =>
-            new HandshakeMessage { SourceId = DialerId, Start = 300, Acknowledged = 3002, Bytes = "TLS"u8 }.Write(target, ListenerId)),
+            new HandshakeMessage { SourceId = DialerId, Start = 300, Acknowledged = 3002, Bytes = "TLS"u8 }
+                .Write(target, ListenerId)),
         ["packet-sealed"] = () => Frames.Protected(Frames.NewSeal(isDialer: true), ListenerId, 70000,
             (ref w) => Frames.Stream(ref w, LaneIds.Control, 0, "\u0005Hello"u8),
             (ref w) => w.TryPing()),
@@ -108,7 +116,8 @@ public class GoldenBytesSpec
     }
 
     [Fact]
-    public void Every_golden_file_has_a_writer() => Assert.Equal(_writers.Keys.Order(), GoldenFile.NamesOf<GoldenBytesSpec>().Order());
+    public void Every_golden_file_has_a_writer() =>
+        Assert.Equal(_writers.Keys.Order(), GoldenFile.NamesOf<GoldenBytesSpec>().Order());
 
     [Fact]
     public void Every_type_has_a_golden_file()
@@ -122,7 +131,9 @@ public class GoldenBytesSpec
         foreach (var type in types)
         {
             var name = Regex.Replace(type, "(?<=[a-z])(?=[A-Z])", "-").ToLowerInvariant();
-            Assert.True(GoldenFile.NamesOf<GoldenBytesSpec>().Contains(name), $"Add Specs/Core/Wire/Golden/{name}.txt, and its writer to GoldenBytesSpec.");
+            Assert.True(
+                GoldenFile.NamesOf<GoldenBytesSpec>().Contains(name),
+                $"Add Specs/Core/Wire/Golden/{name}.txt, and its writer to GoldenBytesSpec.");
         }
     }
 

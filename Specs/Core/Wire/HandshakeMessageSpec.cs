@@ -236,7 +236,9 @@ public class HandshakeMessageSpec
             NodeName = "n"u8,
         }.Write(datagram, 1);
         // 1,200 is 0x04B0. The specs above change one of these bytes.
-        Assert.Equal(0x04B0, BinaryPrimitives.ReadUInt16LittleEndian(datagram.AsSpan(PacketHeader.Size + WelcomeMessage.DatagramSizeOffset)));
+        Assert.Equal(
+            0x04B0,
+            BinaryPrimitives.ReadUInt16LittleEndian(datagram.AsSpan(PacketHeader.Size + WelcomeMessage.DatagramSizeOffset)));
         return datagram;
     }
 

@@ -13,7 +13,8 @@ public class PuritySpec
 {
     private static readonly string[] _forbiddenNamespaces =
     [
-        "System.Net", "System.Threading.Tasks", "System.Threading.Channels", "System.Timers", "System.IO", "System.Diagnostics.Tracing",
+        "System.Net", "System.Threading.Tasks", "System.Threading.Channels",
+        "System.Timers", "System.IO", "System.Diagnostics.Tracing",
         "Microsoft.Win32",
     ];
 
@@ -55,7 +56,8 @@ public class PuritySpec
     [Fact]
     public void Forbidden_references_are_found()
     {
-        GC.KeepAlive((Environment.TickCount64, typeof(System.Net.Sockets.Socket), typeof(System.Threading.Tasks.Task), typeof(Thread)));
+        GC.KeepAlive(
+            (Environment.TickCount64, typeof(System.Net.Sockets.Socket), typeof(System.Threading.Tasks.Task), typeof(Thread)));
         var found = Impurities(typeof(PuritySpec).Assembly.Location);
         Assert.Contains("System.Environment.get_TickCount64", found);
         Assert.Contains("System.Net.Sockets.Socket", found);
@@ -71,8 +73,11 @@ public class PuritySpec
         foreach (var handle in metadata.TypeReferences)
         {
             var type = TypeName(metadata, handle);
-            if (_forbiddenTypes.Contains(type) || _forbiddenNamespaces.Any(ns => type.StartsWith(ns + ".", StringComparison.Ordinal)))
+            if (_forbiddenTypes.Contains(type)
+                || _forbiddenNamespaces.Any(ns => type.StartsWith(ns + ".", StringComparison.Ordinal)))
+            {
                 found.Add(type);
+            }
         }
         foreach (var handle in metadata.MemberReferences)
         {

@@ -18,7 +18,10 @@ public class WireDocumentSpec
     public static TheoryData<Type> NamedEnums => [typeof(UndeliveredReason), typeof(UnreachableReason)];
 
     public static TheoryData<Type> Messages =>
-        [typeof(HelloMessage), typeof(RetryMessage), typeof(WelcomeMessage), typeof(RejectMessage), typeof(ResetMessage), typeof(HandshakeMessage)];
+        [
+            typeof(HelloMessage), typeof(RetryMessage), typeof(WelcomeMessage),
+            typeof(RejectMessage), typeof(ResetMessage), typeof(HandshakeMessage),
+        ];
 
     [Theory]
     [MemberData(nameof(CodedEnums))]
@@ -126,7 +129,11 @@ public class WireDocumentSpec
     [Fact]
     public void Every_table_is_compared()
     {
-        HashSet<string> compared = ["header", "packet-types", "frame-types", "channels", "sizes", "memory", "stream-limits", "stream-messages", "stream-fields"];
+        HashSet<string> compared =
+        [
+            "header", "packet-types", "frame-types", "channels", "sizes", "memory",
+            "stream-limits", "stream-messages", "stream-fields",
+        ];
         foreach (var types in (TheoryData<Type>[])[CodedEnums, NamedEnums, Messages])
             compared.UnionWith(((IEnumerable<object[]>)types).Select(row => ((Type)row[0]).Name));
         // EnvelopeDocumentSpec and RecordDocumentSpec compare the tables about messages.

@@ -16,7 +16,8 @@ public class WirePropertySpec
         Gen.Choose(0, int.MaxValue).Select(i => VarInt.MaxValue - (ulong)i),
         Gen.Choose(6, 62).Select(bits => (1UL << bits) - 1));
 
-    private static readonly Gen<byte[]> _bytes = Gen.Choose(0, 300).SelectMany(n => Gen.Choose(0, 255).Select(i => (byte)i).ArrayOf(n));
+    private static readonly Gen<byte[]> _bytes =
+        Gen.Choose(0, 300).SelectMany(n => Gen.Choose(0, 255).Select(i => (byte)i).ArrayOf(n));
 
     // Zeros, small numbers and frame types are more frequent than in random bytes.
     private static readonly Gen<byte[]> _likelyBytes = Gen.Choose(0, 80).SelectMany(n => Gen.OneOf(
@@ -41,7 +42,8 @@ public class WirePropertySpec
         from number in _varint
         from code in Gen.Choose(0, 7)
         select new PacketHeader(
-            type, id, type is PacketType.Hello or PacketType.Data ? number : 0, AckThreshold.Minimum << (type == PacketType.Data ? code : 0)),
+            type, id, type is PacketType.Hello or PacketType.Data ? number : 0,
+            AckThreshold.Minimum << (type == PacketType.Data ? code : 0)),
         header =>
         {
             var datagram = new byte[Datagram.MinimumSize];
@@ -84,8 +86,11 @@ public class WirePropertySpec
             var ranges = Ranges(c.Steps);
             var body = Frames.Body((ref w) => w.TryAck(c.Delay, ranges));
             var reader = new FrameReader(body);
-            if (!reader.TryNext(out var frame, out _) || frame.Ack.DelayMicroseconds != c.Delay || frame.Ack.Largest != ranges[0].Largest)
+            if (!reader.TryNext(out var frame, out _) || frame.Ack.DelayMicroseconds != c.Delay
+                || frame.Ack.Largest != ranges[0].Largest)
+            {
                 return false;
+            }
             var read = new List<AckRange>();
             foreach (var range in frame.Ack)
                 read.Add(range);

@@ -25,7 +25,8 @@ public class WireTextSpec
     [InlineData("80")]
     [InlineData("c3")]
     [InlineData("f09f98")]
-    public void Overlong_surrogate_or_truncated_forms_are_invalid(string hex) => Assert.False(WireText.IsValid(Convert.FromHexString(hex)));
+    public void Overlong_surrogate_or_truncated_forms_are_invalid(string hex) =>
+        Assert.False(WireText.IsValid(Convert.FromHexString(hex)));
 
     [Fact]
     public void Truncation_never_splits_a_character()

@@ -50,7 +50,9 @@ internal sealed class ConnectProxy : IDisposable
                 var hasPassword = request.Contains("\r\nProxy-Authorization: Basic ", StringComparison.OrdinalIgnoreCase);
                 if (words[0] != "CONNECT" || !hasPassword || Refuses)
                 {
-                    await stream.WriteAsync("HTTP/1.1 407 Password\r\nProxy-Authenticate: Basic realm=\"spec\"\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
+                    await stream.WriteAsync(
+                        "HTTP/1.1 407 Password\r\nProxy-Authenticate: Basic realm=\"spec\"\r\nContent-Length: 0\r\n\r\n"u8
+                            .ToArray());
                     continue;
                 }
                 Target = words[1];

@@ -29,5 +29,6 @@ public sealed class GatewayAddressSpec
     public void Other_URLs_are_refused(string text) => Assert.False(PeerAddress.TryParse(text, out _));
 
     [Fact]
-    public void Other_nodes_cannot_make_this_one_send_HTTP_requests() => Assert.False(PeerAddress.TryParseReceived("ws://service.internal/", out _));
+    public void Other_nodes_cannot_make_this_one_send_HTTP_requests() =>
+        Assert.False(PeerAddress.TryParseReceived("ws://service.internal/", out _));
 }

@@ -44,7 +44,8 @@ internal sealed class GatewayNode : IAsyncDisposable
     /// <param name="configure">Adds to the web application.</param>
     /// <param name="services">Adds to the services of the web application.</param>
     public static async Task<GatewayNode> Start(
-        string settings = "", X509Certificate2? certificate = null, Action<GatewayNode>? configure = null, Action<IServiceCollection>? services = null)
+        string settings = "", X509Certificate2? certificate = null,
+        Action<GatewayNode>? configure = null, Action<IServiceCollection>? services = null)
     {
         var node = new GatewayNode(settings, certificate, services);
         configure?.Invoke(node);
@@ -54,7 +55,8 @@ internal sealed class GatewayNode : IAsyncDisposable
     }
 
     /// <summary>The gateway at another port, for example that of a relay.</summary>
-    public PeerAddress AddressAt(int port) => PeerAddress.Parse($"{(Url.Scheme == "https" ? "wss" : "ws")}://127.0.0.1:{port}/cluster");
+    public PeerAddress AddressAt(int port) =>
+        PeerAddress.Parse($"{(Url.Scheme == "https" ? "wss" : "ws")}://127.0.0.1:{port}/cluster");
 
     /// <summary>Starts a client that can't be reached.</summary>
     /// <param name="settings">Settings of section <c>actor-udp</c>.</param>

@@ -28,7 +28,9 @@ public sealed class GatewaySpec
 
         Assert.Equal(node.Address, await last.Task.WaitAsync(_timeLimit));
         Assert.All([node.Udp, client], udp => Assert.True(Assert.Single(udp.Peers()).UsesTcp));
-        Assert.All([node.Udp, client], udp => Assert.True(Assert.Single(udp.Core.Inbound).Path.Socket is TcpDatagramSocket { IsWebSocket: true }));
+        Assert.All(
+            [node.Udp, client],
+            udp => Assert.True(Assert.Single(udp.Core.Inbound).Path.Socket is TcpDatagramSocket { IsWebSocket: true }));
 
         void Count(UdpTransport udp) => udp.Register("count", (in ReceivedPayload message) =>
         {
@@ -38,7 +40,8 @@ public sealed class GatewaySpec
                 Send(udp, message.Peer, message.Payload[0] + 1);
         });
 
-        static void Send(UdpTransport udp, PeerAddress to, int number) => udp.Open(to, ChannelKind.Ordinary, "count").TrySend([(byte)number]);
+        static void Send(UdpTransport udp, PeerAddress to, int number) =>
+            udp.Open(to, ChannelKind.Ordinary, "count").TrySend([(byte)number]);
     }
 
     [Fact]
@@ -55,7 +58,9 @@ public sealed class GatewaySpec
         await using var node = await GatewayNode.Start(settings, certificate);
         node.Udp.RegisterEcho();
         var client = node.StartClient(
-            settings, options => options.RemoteCertificateValidationCallback = (_, offered, _, _) => offered?.GetCertHashString() == certificate.GetCertHashString());
+            settings,
+            options => options.RemoteCertificateValidationCallback = (_, offered, _, _) =>
+                offered?.GetCertHashString() == certificate.GetCertHashString());
 
         // The node refuses connections without TLS.
         Assert.Equal("question", await client.Ask(node.Address, "echo", "question"));
@@ -68,7 +73,8 @@ public sealed class GatewaySpec
         node.Udp.RegisterEcho();
         using var proxy = new ConnectProxy();
         var client = node.StartClient(
-            configure: options => options.Proxy = new WebProxy(proxy.Url) { Credentials = new NetworkCredential("user", "password") });
+            configure: options =>
+                options.Proxy = new WebProxy(proxy.Url) { Credentials = new NetworkCredential("user", "password") });
 
         Assert.Equal("question", await client.Ask(node.Address, "echo", "question"));
 
@@ -88,7 +94,8 @@ public sealed class GatewaySpec
         UdpTransport.Get(server.Services.GetRequiredService<ActorSystem>()).RegisterEcho();
         await using var other = await GatewayNode.Start();
 
-        var answer = await other.StartClient().Ask(PeerAddress.Parse($"ws://127.0.0.1:{new Uri(server.Urls.Single()).Port}/cluster"), "echo", "question");
+        var answer = await other.StartClient()
+            .Ask(PeerAddress.Parse($"ws://127.0.0.1:{new Uri(server.Urls.Single()).Port}/cluster"), "echo", "question");
 
         Assert.Equal("question", answer);
     }
@@ -96,7 +103,8 @@ public sealed class GatewaySpec
     [Fact]
     public async Task The_dashboard_shows_the_path()
     {
-        await using GatewayNode node = await GatewayNode.Start(configure: node => node.Server.MapActorUdp("/actor-udp", node.Udp.Core.Services.System));
+        await using GatewayNode node = await GatewayNode.Start(
+            configure: node => node.Server.MapActorUdp("/actor-udp", node.Udp.Core.Services.System));
         await node.StartClient().ConnectAsync(node.Address);
         using var client = new HttpClient { BaseAddress = node.Url };
 

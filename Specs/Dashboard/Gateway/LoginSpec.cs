@@ -15,8 +15,12 @@ public sealed class LoginSpec
     {
         await using var node = await Start();
         node.Udp.RegisterEcho();
-        PeerAddress members = PeerAddress.Parse($"ws://127.0.0.1:{node.Url.Port}/members"), admins = PeerAddress.Parse($"ws://127.0.0.1:{node.Url.Port}/admins");
-        Assert.Contains("401 (Unauthorized). A login is required.", await RefusalSpec.WhyUnavailable(node.StartClient(), members), StringComparison.Ordinal);
+        PeerAddress members = PeerAddress.Parse($"ws://127.0.0.1:{node.Url.Port}/members"),
+            admins = PeerAddress.Parse($"ws://127.0.0.1:{node.Url.Port}/admins");
+        Assert.Contains(
+            "401 (Unauthorized). A login is required.",
+            await RefusalSpec.WhyUnavailable(node.StartClient(), members),
+            StringComparison.Ordinal);
 
         var cookies = new CookieContainer();
         using var handler = new HttpClientHandler { CookieContainer = cookies };
@@ -25,7 +29,10 @@ public sealed class LoginSpec
         var client = node.StartClient(configure: options => options.Cookies = cookies);
 
         Assert.Equal("question", await client.Ask(members, "echo", "question"));
-        Assert.Contains("403 (Forbidden). This client isn't allowed to connect.", await RefusalSpec.WhyUnavailable(client, admins), StringComparison.Ordinal);
+        Assert.Contains(
+            "403 (Forbidden). This client isn't allowed to connect.",
+            await RefusalSpec.WhyUnavailable(client, admins),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -64,12 +71,16 @@ public sealed class LoginSpec
 
     /// <summary>Starts a node with a page for logging in, and two gateways that need that.</summary>
     private static Task<GatewayNode> Start() => GatewayNode.Start(
-        services: services => services.AddAuthorization().AddAuthentication(CookieAuthenticationDefaults.AuthenticationScheme).AddCookie(),
+        services: services =>
+            services.AddAuthorization().AddAuthentication(CookieAuthenticationDefaults.AuthenticationScheme).AddCookie(),
         configure: node =>
         {
-            node.Server.MapGet("/login", (HttpContext context) => context.SignInAsync(new(new ClaimsIdentity([new(ClaimTypes.Name, "Ada")], "password"))));
+            node.Server.MapGet(
+                "/login",
+                (HttpContext context) => context.SignInAsync(new(new ClaimsIdentity([new(ClaimTypes.Name, "Ada")], "password"))));
             node.Server.MapGet("/page", () => "text").RequireAuthorization();
             node.Server.MapActorUdpGateway("/members", node.Udp.Core.Services.System).RequireAuthorization();
-            node.Server.MapActorUdpGateway("/admins", node.Udp.Core.Services.System).RequireAuthorization(policy => policy.RequireRole("admin"));
+            node.Server.MapActorUdpGateway("/admins", node.Udp.Core.Services.System).RequireAuthorization(policy =>
+                policy.RequireRole("admin"));
         });
 }

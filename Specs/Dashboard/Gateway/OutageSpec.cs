@@ -36,12 +36,14 @@ public sealed class OutageSpec
             Assert.Equal(SendResult.Accepted, await channel.SendAsync(request));
             if (i % (Count / Cuts) == Count / Cuts / 2)
             {
-                await Eventually.Holds(() => relay.Accepted > cuts && replies.Next > i / 2, () => $"{replies.Next} replies arrived.");
+                await Eventually.Holds(
+                    () => relay.Accepted > cuts && replies.Next > i / 2, () => $"{replies.Next} replies arrived.");
                 relay.Cut();
                 cuts++;
             }
         }
-        await Eventually.Holds(() => replies.Next == Count, () => $"{requests.Next} requests and {replies.Next} replies of {Count} arrived.");
+        await Eventually.Holds(
+            () => replies.Next == Count, () => $"{requests.Next} requests and {replies.Next} replies of {Count} arrived.");
         Assert.Equal((null, null), (requests.Problem, replies.Problem));
         Assert.InRange(relay.Accepted, Cuts + 1, 3 * Cuts);
     }
@@ -61,7 +63,8 @@ public sealed class OutageSpec
         for (var cut = 1; cut <= 3; cut++)
         {
             long least = cut * (Length / 5);
-            await Eventually.Holds(() => sending.IsCompleted || node.Udp.Counters.BytesReceived > least, () => "The stream has stopped.");
+            await Eventually.Holds(
+                () => sending.IsCompleted || node.Udp.Counters.BytesReceived > least, () => "The stream has stopped.");
             relay.Cut();
         }
         var result = await sending.WaitAsync(_timeLimit);

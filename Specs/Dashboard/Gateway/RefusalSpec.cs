@@ -25,11 +25,17 @@ public sealed class RefusalSpec
             return Task.CompletedTask;
         }));
         node.Udp.RegisterEcho();
-        UdpTransport stranger = node.StartClient(), client = node.StartClient(configure: options => options.SetRequestHeader("Authorization", "Bearer token"));
+        UdpTransport stranger = node.StartClient(),
+            client = node.StartClient(configure: options => options.SetRequestHeader("Authorization", "Bearer token"));
 
-        Assert.Contains("401 (Unauthorized). A login is required. Set the header Authorization", await WhyUnavailable(stranger, node.Address), StringComparison.Ordinal);
         Assert.Contains(
-            "404 (NotFound). Check the path", await WhyUnavailable(client, PeerAddress.Parse($"{node.Address}/other")), StringComparison.Ordinal);
+            "401 (Unauthorized). A login is required. Set the header Authorization",
+            await WhyUnavailable(stranger, node.Address),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "404 (NotFound). Check the path",
+            await WhyUnavailable(client, PeerAddress.Parse($"{node.Address}/other")),
+            StringComparison.Ordinal);
         Assert.Equal("question", await client.Ask(node.Address, "echo", "question"));
     }
 
@@ -41,7 +47,8 @@ public sealed class RefusalSpec
         using var certificate = authority.Issue("node", ["127.0.0.1"]);
         await using var node = await GatewayNode.Start(certificate: certificate);
 
-        Assert.Contains("certificate is invalid", await WhyUnavailable(node.StartClient(), node.Address), StringComparison.Ordinal);
+        Assert.Contains(
+            "certificate is invalid", await WhyUnavailable(node.StartClient(), node.Address), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -49,7 +56,8 @@ public sealed class RefusalSpec
     {
         await using var node = await GatewayNode.Start();
         using var proxy = new ConnectProxy { Refuses = true };
-        var client = node.StartClient(configure: options => options.Proxy = new WebProxy(new UriBuilder(proxy.Url) { UserName = "ada", Password = "secret" }.Uri));
+        var client = node.StartClient(configure: options =>
+            options.Proxy = new WebProxy(new UriBuilder(proxy.Url) { UserName = "ada", Password = "secret" }.Uri));
         var problem = await WhyUnavailable(client, node.Address);
 
         Assert.EndsWith("failed with status code '407'.", problem, StringComparison.Ordinal);
@@ -68,13 +76,17 @@ public sealed class RefusalSpec
     [Fact]
     public async Task The_error_says_that_the_server_is_no_gateway()
     {
-        await using GatewayNode node = await GatewayNode.Start(configure: node => node.Server.UseWebSockets().Use(next => async context =>
-        {
-            using var socket = await context.WebSockets.AcceptWebSocketAsync();
-            await socket.ReceiveAsync(new byte[1], context.RequestAborted);
-        }));
+        await using GatewayNode node = await GatewayNode.Start(
+            configure: node => node.Server.UseWebSockets().Use(next => async context =>
+            {
+                using var socket = await context.WebSockets.AcceptWebSocketAsync();
+                await socket.ReceiveAsync(new byte[1], context.RequestAborted);
+            }));
 
-        Assert.Contains("another program accepts WebSockets there", await WhyUnavailable(node.StartClient(), node.Address), StringComparison.Ordinal);
+        Assert.Contains(
+            "another program accepts WebSockets there",
+            await WhyUnavailable(node.StartClient(), node.Address),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -85,7 +97,8 @@ public sealed class RefusalSpec
         var attempts = 0;
         var client = node.StartClient(configure: _ => Interlocked.Increment(ref attempts));
         var log = new List<string>();
-        client.Core.Services.System.EventStream.Subscribe(client.Core.Services.System.ActorOf(Props.Create(() => new Recorder(log))), typeof(Warning));
+        client.Core.Services.System.EventStream.Subscribe(
+            client.Core.Services.System.ActorOf(Props.Create(() => new Recorder(log))), typeof(Warning));
 
         client.Open(PeerAddress.Parse($"{node.Address}/other"), ChannelKind.Ordinary, "nobody").TrySend("");
 
@@ -95,7 +108,11 @@ public sealed class RefusalSpec
     }
 
     [Theory]
-    [InlineData("", null, HttpStatusCode.UpgradeRequired, "This address is for programs that use ActorUdp. They open a WebSocket to ws://")]
+    [InlineData(
+        "",
+        null,
+        HttpStatusCode.UpgradeRequired,
+        "This address is for programs that use ActorUdp. They open a WebSocket to ws://")]
     [InlineData("other", null, HttpStatusCode.BadRequest, "The WebSocket must have the subprotocol actor-udp.")]
     [InlineData("actor-udp", "https://page.example", HttpStatusCode.Forbidden, "Web pages can't use this address.")]
     public async Task Other_programs_are_refused(string protocol, string? page, HttpStatusCode status, string text)
@@ -141,14 +158,16 @@ public sealed class RefusalSpec
             "UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.XForwardedFor })",
             File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "ActorUdp.Dashboard.xml")), StringComparison.Ordinal);
         await using GatewayNode node = await GatewayNode.Start(
-            "maximum-inbound-connections-per-host = 2", configure: node => node.Server.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.XForwardedFor }));
+            "maximum-inbound-connections-per-host = 2",
+            configure: node => node.Server.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.XForwardedFor }));
         node.Udp.RegisterEcho();
 
         foreach (var host in new[] { "203.0.113.1", "203.0.113.1", "203.0.113.2" })
             Assert.Equal(host, await ClientOf(host).Ask(node.Address, "echo", host));
         Assert.Contains("429", await WhyUnavailable(ClientOf("203.0.113.1"), node.Address), StringComparison.Ordinal);
 
-        UdpTransport ClientOf(string host) => node.StartClient(configure: options => options.SetRequestHeader("X-Forwarded-For", host));
+        UdpTransport ClientOf(string host) =>
+            node.StartClient(configure: options => options.SetRequestHeader("X-Forwarded-For", host));
     }
 
     [Theory]

@@ -65,7 +65,8 @@ internal sealed class TcpRelay : IDisposable
 
             // Both ends receive a TCP reset.
             client.LingerState = server.LingerState = new LingerOption(true, 0);
-            await Task.WhenAny(client.GetStream().CopyToAsync(server.GetStream()), server.GetStream().CopyToAsync(client.GetStream()));
+            await Task.WhenAny(
+                client.GetStream().CopyToAsync(server.GetStream()), server.GetStream().CopyToAsync(client.GetStream()));
         }
         catch (Exception e) when (e is SocketException or IOException or ObjectDisposedException or InvalidOperationException)
         {

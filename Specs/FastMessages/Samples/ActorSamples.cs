@@ -13,12 +13,16 @@ internal static class ActorSamples
         new ActorKeys(new() { [actor] = 1 }), new ActorKeys([]),
         new AnyActor(actor), new AnyActor(null),
         new InitialActor { ReplyTo = actor }, new InitialActor { ReplyTo = null }, new InitialActor(),
-        new PathOfActor(ActorPath.Parse("akka.tcp://shop@10.0.0.1:2551/user/a"), new Akka.Actor.Address("akka.tcp", "shop", "10.0.0.1", 2551)), new PathOfActor(null, null),
+        new PathOfActor(
+            ActorPath.Parse("akka.tcp://shop@10.0.0.1:2551/user/a"),
+            new Akka.Actor.Address("akka.tcp", "shop", "10.0.0.1", 2551)),
+        new PathOfActor(null, null),
         new Hashed("key", 1), new Hashed("", 0),
         new Harmful("a"), new Idle("a"), new Suppressed(1),
         new Tells(new Envelope("id", actor)), new Tells(null),
         new Deployed(Props.Create(() => new Empty())),
-        new WithStatus(new Akka.Actor.Status.Success("done")), new WithStatus(new Akka.Actor.Status.Failure(new InvalidOperationException("no"))),
+        new WithStatus(new Akka.Actor.Status.Success("done")),
+        new WithStatus(new Akka.Actor.Status.Failure(new InvalidOperationException("no"))),
     ];
 
     private sealed class Empty : ReceiveActor;

@@ -10,7 +10,8 @@ internal static class AnySamples
     [
         .. Values().Select(value => new Envelope("id", value)),
         .. RareValues().Select(value => new EnvelopeOfRareValue(value)),
-        new EnvelopeOfNothing { Payload = "text" }, new EnvelopeOfNothing { Payload = 0 }, new EnvelopeOfNothing { Payload = null }, new EnvelopeOfNothing(),
+        new EnvelopeOfNothing { Payload = "text" }, new EnvelopeOfNothing { Payload = 0 },
+        new EnvelopeOfNothing { Payload = null }, new EnvelopeOfNothing(),
         new OfInterface(new MoveTo(1, 2)), new OfInterface(new Stop()), new OfInterface(null),
         new OfAbstractRecord(new OrderCreated("7", 1, "ann")), new OfAbstractRecord(null),
         new OfBaseClass(new HasKind { Kind = "a" }), new OfBaseClass(new SealedProperty { Kind = "b" }), new OfBaseClass(null),
@@ -22,35 +23,52 @@ internal static class AnySamples
         new Batch([new MoveTo(1, 2), new Stop(), new MoveTo(0, 0)]), new Batch([]),
         new Arguments([1, "a", 2.5, null, true, DayOfWeek.Monday]), new Arguments([]),
         new ListOfObjects([1, "a", new Position(1, 2), new List<int> { 1 }]), new ListOfObjects([]),
-        new Properties(new() { ["int"] = 1, ["text"] = "a", ["none"] = null, ["date"] = "2026-05-01T12:00:00Z", ["list"] = new List<string> { "a" } }), new Properties([]),
+        new Properties(new()
+        {
+            ["int"] = 1,
+            ["text"] = "a",
+            ["none"] = null,
+            ["date"] = "2026-05-01T12:00:00Z",
+            ["list"] = new List<string> { "a" },
+        }),
+        new Properties([]),
         new ShapesByName(new() { ["a"] = new Circle("c", 1), ["b"] = new Circle("d", 0) }), new ShapesByName([]),
         new Nested(new Nested(new Nested(null, "c"), "b"), "a"), new Nested(null, null),
         new Dynamic { Value = 5, Other = "x" }, new Dynamic(),
-        new Result<Position>(new Position(1, 2), null), new Result<Position>(default, "error"), new Result<object>("text", null), new Result<string?>(null, ""),
+        new Result<Position>(new Position(1, 2), null), new Result<Position>(default, "error"),
+        new Result<object>("text", null), new Result<string?>(null, ""),
         new Wrapped<MoveTo>(new MoveTo(1, 1)), new Wrapped<IStep>(new MoveTo(1, 1)), new Wrapped<IStep>(null!),
         new HoldsGeneric(new Paged<int>([1], 1), new Wrapped<string>("a")), new HoldsGeneric(null, null),
     ];
 
     private static IEnumerable<object?> Values() =>
     [
-        null, new MoveTo(1, 2), new Switches { IsEnabled = false }, new Note("n", 1), new StructMessage { Id = 1 }, new Position(1, 2),
+        null, new MoveTo(1, 2), new Switches { IsEnabled = false }, new Note("n", 1),
+        new StructMessage { Id = 1 }, new Position(1, 2),
         Priority.High, Color.Blue, DayOfWeek.Friday, Access.Read | Access.Write,
         true, false, (sbyte)-1, (byte)1, (short)2, (ushort)3, 0, 4, 5u, 6L, 7ul, 'c', '\0', 1.5f, 2f, 2.5, 3.0, 1.10m, double.NaN,
-        "", "text", "2026-05-01T12:00:00Z", "2026-05-01", "2026-05-01T12:00:00+02:00", "11111111-2222-3333-4444-555555555555", "/Date(1)/", "$id",
+        "", "text", "2026-05-01T12:00:00Z", "2026-05-01", "2026-05-01T12:00:00+02:00",
+        "11111111-2222-3333-4444-555555555555", "/Date(1)/", "$id",
         new DateTime(2026, 5, 1, 12, 0, 0, DateTimeKind.Utc), new DateTime(2026, 5, 1, 12, 0, 0, DateTimeKind.Unspecified),
-        new DateTime(2026, 5, 1, 12, 0, 0, DateTimeKind.Utc).ToLocalTime(), new DateTimeOffset(2026, 5, 1, 12, 0, 0, TimeSpan.FromHours(5)),
-        new DateOnly(2026, 5, 1), new TimeOnly(12, 30), TimeSpan.FromMinutes(90), Guid.Empty, new Guid("11111111-2222-3333-4444-555555555555"),
+        new DateTime(2026, 5, 1, 12, 0, 0, DateTimeKind.Utc).ToLocalTime(),
+        new DateTimeOffset(2026, 5, 1, 12, 0, 0, TimeSpan.FromHours(5)),
+        new DateOnly(2026, 5, 1), new TimeOnly(12, 30), TimeSpan.FromMinutes(90),
+        Guid.Empty, new Guid("11111111-2222-3333-4444-555555555555"),
         new Uri("https://example.com/"), new Version(1, 2), new System.Numerics.BigInteger(5),
         new byte[] { 1, 2 }, new int[] { 1, 2 }, new string[] { "a" }, new object?[] { 1, "a", null }, new MoveTo[] { new(1, 2) },
-        new List<int> { 1 }, new List<object> { 1, "a" }, new List<MoveTo> { new(1, 2) }, new Dictionary<string, int> { ["a"] = 1 },
-        new Dictionary<int, MoveTo> { [1] = new(1, 2) }, new HashSet<string> { "a" }, ImmutableList.Create(1, 2), ImmutableArray.Create("a"),
+        new List<int> { 1 }, new List<object> { 1, "a" }, new List<MoveTo> { new(1, 2) },
+        new Dictionary<string, int> { ["a"] = 1 },
+        new Dictionary<int, MoveTo> { [1] = new(1, 2) }, new HashSet<string> { "a" },
+        ImmutableList.Create(1, 2), ImmutableArray.Create("a"),
         (1, "a"), Tuple.Create(1, "a"), new KeyValuePair<string, int>("a", 1), new Paged<int>([1], 2), new Envelope("inner", 5),
     ];
 
     private static IEnumerable<object> RareValues() =>
     [
-        new { Name = "anonymous", Value = 1 }, typeof(MoveTo), new InvalidOperationException("failed"), Enumerable.Range(1, 3).Where(number => number > 1),
-        new int[,] { { 1, 2 } }, new object(), Array.Empty<int>(), System.Net.IPAddress.Loopback, new Email("a"), new Percent(50), Status.Open,
+        new { Name = "anonymous", Value = 1 }, typeof(MoveTo),
+        new InvalidOperationException("failed"), Enumerable.Range(1, 3).Where(number => number > 1),
+        new int[,] { { 1, 2 } }, new object(), Array.Empty<int>(),
+        System.Net.IPAddress.Loopback, new Email("a"), new Percent(50), Status.Open,
     ];
 }
 

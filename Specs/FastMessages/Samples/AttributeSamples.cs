@@ -16,15 +16,20 @@ internal static class AttributeSamples
         new RenamedParameter("a", 1), new RenamedParameter(null, 0),
         new Ignored { Name = "a", Secret = "s" }, new Ignored(),
         new IgnoredParameter("a", "s"), new IgnoredParameter("a", null),
-        new ConditionallySent { Name = "a", Password = "p", Level = 5 }, new ConditionallySent { Name = "a", Password = null, Level = 0 },
+        new ConditionallySent { Name = "a", Password = "p", Level = 5 },
+        new ConditionallySent { Name = "a", Password = null, Level = 0 },
         new NotSerializedField { Name = "a", Cache = 5 }, new NotSerializedField(),
         new ChosenConstructor("a", 1), new ChosenConstructor(null, 0),
         ChosenHiddenConstructor.Of("a", 1), ChosenHiddenConstructor.Of("", 0),
         new ConvertedMember { Level = Priority.High, Day = DayOfWeek.Sunday }, new ConvertedMember(),
         new ConvertedType("5"), new ConvertedType(""),
         new MemberOfConvertedType(new ConvertedType("5")), new MemberOfConvertedType(null),
-        new DefaultValues { Count = 5, Name = "none" }, new DefaultValues { Count = 0, Name = null }, new DefaultValues { Count = 1, Name = "" },
-        new DefaultValuesWithoutInitialOnes { Count = 5 }, new DefaultValuesWithoutInitialOnes { Count = 0 }, new DefaultValuesWithoutInitialOnes { Count = 1 },
+        new DefaultValues { Count = 5, Name = "none" },
+        new DefaultValues { Count = 0, Name = null },
+        new DefaultValues { Count = 1, Name = "" },
+        new DefaultValuesWithoutInitialOnes { Count = 5 },
+        new DefaultValuesWithoutInitialOnes { Count = 0 },
+        new DefaultValuesWithoutInitialOnes { Count = 1 },
         new AlwaysWritten { Count = 0, Name = null }, new AlwaysWritten { Count = 2, Name = "a" },
         new Contract { Name = "a", Value = 1, Other = "o" }, new Contract(),
         new ContractWithPrivateMember("secret", 1), new ContractWithPrivateMember(null, 0),
@@ -140,10 +145,12 @@ public sealed class ConvertedType(string text)
 
     private sealed class Converter : JsonConverter<ConvertedType>
     {
-        public override void WriteJson(JsonWriter writer, ConvertedType? value, JsonSerializer serializer) => writer.WriteValue(value!._text);
+        public override void WriteJson(JsonWriter writer, ConvertedType? value, JsonSerializer serializer) =>
+            writer.WriteValue(value!._text);
 
         public override ConvertedType ReadJson(
-            JsonReader reader, Type objectType, ConvertedType? existingValue, bool hasExistingValue, JsonSerializer serializer) => new((string)reader.Value!);
+            JsonReader reader, Type objectType, ConvertedType? existingValue, bool hasExistingValue, JsonSerializer serializer) =>
+            new((string)reader.Value!);
     }
 }
 
@@ -358,7 +365,8 @@ public sealed class ByTypeConverter(string text)
     {
         public override bool CanConvertFrom(ITypeDescriptorContext? context, Type sourceType) => sourceType == typeof(string);
 
-        public override object ConvertFrom(ITypeDescriptorContext? context, System.Globalization.CultureInfo? culture, object value) =>
+        public override object ConvertFrom(
+            ITypeDescriptorContext? context, System.Globalization.CultureInfo? culture, object value) =>
             new ByTypeConverter((string)value);
 
         public override object ConvertTo(

@@ -1,7 +1,8 @@
 namespace ActorUdp.Specs.FastMessages.Samples;
 
 /// <summary>
-/// Messages as applications write them. Each process that calls <see cref="Create"/> gets equal ones, so that a receiver knows what was sent.
+/// Messages as applications write them. Each process that calls <see cref="Create"/> gets equal ones, so that a receiver knows
+/// what was sent.
 /// </summary>
 internal static class Catalogue
 {
@@ -30,7 +31,8 @@ internal static class Catalogue
             .. PackedSamples.Create(actor),
             .. FSharp.Samples.Create(actor),
         ];
-        return [.. messages.GroupBy(message => message.GetType()).SelectMany(group => group.Select((message, i) => new Sample(message, i + 1)))];
+        return [.. messages.GroupBy(message => message.GetType()).SelectMany(group =>
+            group.Select((message, i) => new Sample(message, i + 1)))];
     }
 }
 
@@ -39,11 +41,13 @@ internal static class Catalogue
 /// <param name="Number">Distinguishes messages of one type.</param>
 internal sealed record Sample(object Message, int Number)
 {
-    public string Name => $"{Message.GetType().ToString().Replace($"{typeof(Sample).Namespace}.", "", StringComparison.Ordinal)} {Number}";
+    public string Name =>
+        $"{Message.GetType().ToString().Replace($"{typeof(Sample).Namespace}.", "", StringComparison.Ordinal)} {Number}";
 }
 
 /// <summary>
-/// Implemented by messages that change on the way, because of their own attributes or methods. They arrive as over DotNetty, whatever carries them.
+/// Implemented by messages that change on the way, because of their own attributes or methods. They arrive as over DotNetty,
+/// whatever carries them.
 /// </summary>
 public interface ILikeDotNetty;
 

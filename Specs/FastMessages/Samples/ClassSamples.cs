@@ -26,8 +26,12 @@ internal static class ClassSamples
         ByFactory.Of("x"), ByFactory.Of(""),
         new StructMessage { Id = 1, Text = "t" }, default(StructMessage),
         new ReadOnlyStructMessage(1, "t"), default(ReadOnlyStructMessage),
-        new StructWithInitialValues { Limit = 0, Name = null }, new StructWithInitialValues(), new StructWithInitialValues { Limit = 7 },
-        new RecordStructWithInitialValues("a") { Limit = 0 }, new RecordStructWithInitialValues("a"), default(RecordStructWithInitialValues),
+        new StructWithInitialValues { Limit = 0, Name = null },
+        new StructWithInitialValues(),
+        new StructWithInitialValues { Limit = 7 },
+        new RecordStructWithInitialValues("a") { Limit = 0 },
+        new RecordStructWithInitialValues("a"),
+        default(RecordStructWithInitialValues),
         new ClassWithStructs { Start = new Position(1, 2), End = null }, new ClassWithStructs { End = new Position(0, 0) },
         new ClassWithReadOnlyStruct(new Position(1, 2)), new ClassWithReadOnlyStruct(default),
         new InternalMessage("a", 1), new InternalMessage("", 0),
@@ -38,7 +42,8 @@ internal static class ClassSamples
         new WriteOnlyMember { Password = "p", User = "u" }, new WriteOnlyMember(),
         new MixedCase { id = 1, Id = 2, ID = 3 }, new MixedCase(),
         new UnusualNames { Größe = 1, @class = "c", _hidden = true }, new UnusualNames(),
-        new ManyMembers { A = 1, B = 2, C = 3, D = "4", E = 5, F = 6, G = 7, H = true, I = 9, J = 'j', K = 11, L = "12" }, new ManyMembers(),
+        new ManyMembers { A = 1, B = 2, C = 3, D = "4", E = 5, F = 6, G = 7, H = true, I = 9, J = 'j', K = 11, L = "12" },
+        new ManyMembers(),
     ];
 }
 

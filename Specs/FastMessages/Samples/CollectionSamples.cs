@@ -10,24 +10,45 @@ internal static class CollectionSamples
 {
     public static object[] Create() =>
     [
-        new Arrays { Numbers = [1, 0, -1], Texts = ["a", null, ""], Bytes = [1, 2, 255] }, new Arrays(), new Arrays { Numbers = [], Texts = [], Bytes = [] },
+        new Arrays { Numbers = [1, 0, -1], Texts = ["a", null, ""], Bytes = [1, 2, 255] },
+        new Arrays(),
+        new Arrays { Numbers = [], Texts = [], Bytes = [] },
         new NestedArrays { Jagged = [[1], [], [2, 3]], Lists = [[1], [2]] }, new NestedArrays(),
         new Matrix { Cells = new int[,] { { 1, 2, 3 }, { 4, 5, 6 } }, Cube = new double[2, 1, 2] }, new Matrix(),
         new Lists([1, 2], ["a", ""], [new Address("s", "c", null)]), new Lists([], [], []), new Lists(null!, null!, null!),
-        new ListInterfaces { Items = new List<int> { 1, 2 }, All = new List<string> { "a" }, ReadOnly = new List<double> { 1.5 } },
-        new ListInterfaces { Items = new int[] { 1, 2 }, All = new string[] { "a" }, ReadOnly = new double[] { 1.5 } }, new ListInterfaces(),
-        new SequenceMember(new List<Guid> { Guid.Empty }), new SequenceMember(new Guid[] { Guid.Empty }), new SequenceMember(new HashSet<Guid> { Guid.Empty }),
+        new ListInterfaces
+        {
+            Items = new List<int> { 1, 2 },
+            All = new List<string> { "a" },
+            ReadOnly = new List<double> { 1.5 },
+        },
+        new ListInterfaces { Items = new int[] { 1, 2 }, All = new string[] { "a" }, ReadOnly = new double[] { 1.5 } },
+        new ListInterfaces(),
+        new SequenceMember(new List<Guid> { Guid.Empty }),
+        new SequenceMember(new Guid[] { Guid.Empty }),
+        new SequenceMember(new HashSet<Guid> { Guid.Empty }),
         new CollectionExpression(["a", "b"], [1]), new CollectionExpression([], []),
-        new QueryMember(Enumerable.Range(1, 5).Where(number => number % 2 == 1)), new QueryMember(Enumerable.Range(1, 3).ToArray()),
-        new Texts(new Dictionary<string, string?> { ["a"] = "1", ["$type"] = "x", [""] = null, ["B"] = "" }), new Texts([]), new Texts(null!),
+        new QueryMember(Enumerable.Range(1, 5).Where(number => number % 2 == 1)),
+        new QueryMember(Enumerable.Range(1, 3).ToArray()),
+        new Texts(new Dictionary<string, string?> { ["a"] = "1", ["$type"] = "x", [""] = null, ["B"] = "" }),
+        new Texts([]),
+        new Texts(null!),
         new IntegerKeys(new() { [1] = "a", [-5] = "b" }, new() { [long.MaxValue] = 1 }), new IntegerKeys([], []),
         new EnumKeys(new() { [DayOfWeek.Monday] = 1, [DayOfWeek.Sunday] = 0 }), new EnumKeys([]),
         new GuidKeys(new() { [Guid.Empty] = new Address("a", "b", null) }), new GuidKeys([]),
-        new TimeKeys(new() { [new DateTime(2026, 5, 1, 12, 0, 0, DateTimeKind.Utc)] = 1 }, new() { [new DateOnly(2026, 5, 1)] = 2 }), new TimeKeys([], []),
+        new TimeKeys(
+            new() { [new DateTime(2026, 5, 1, 12, 0, 0, DateTimeKind.Utc)] = 1 }, new() { [new DateOnly(2026, 5, 1)] = 2 }),
+        new TimeKeys([], []),
         new RecordKeys(new() { [new Position(1, 2)] = "a" }, new() { [("a", 1)] = 5 }), new RecordKeys([], []),
-        new DictionaryInterfaces { Prices = new Dictionary<string, decimal> { ["tea"] = 1.10m }, Stock = new Dictionary<string, int> { ["tea"] = 0 } }, new DictionaryInterfaces(),
+        new DictionaryInterfaces
+        {
+            Prices = new Dictionary<string, decimal> { ["tea"] = 1.10m },
+            Stock = new Dictionary<string, int> { ["tea"] = 0 },
+        },
+        new DictionaryInterfaces(),
         new ListsByKey(new() { ["a"] = [1, 2], ["b"] = [] }), new ListsByKey([]),
-        new Sets(["b", "a"], new HashSet<int> { 3, 1 }, new HashSet<string> { "x" }), new Sets([], new HashSet<int>(), new HashSet<string>()),
+        new Sets(["b", "a"], new HashSet<int> { 3, 1 }, new HashSet<string> { "x" }),
+        new Sets([], new HashSet<int>(), new HashSet<string>()),
         new SetWithComparer(new(StringComparer.OrdinalIgnoreCase) { "A", "b" }), new SetWithComparer([]),
         new DictionaryWithComparer(new(StringComparer.OrdinalIgnoreCase) { ["A"] = 1 }), new DictionaryWithComparer([]),
         new InitialComparer { Headers = { ["Accept"] = "*" } }, new InitialComparer(),
@@ -36,14 +57,22 @@ internal static class CollectionSamples
         new Queues(new([1, 2, 3]), new([1, 2, 3]), new([1, 2, 3])), new Queues(new(), new(), new()),
         new Priorities(Queue((5, 1), (4, 2))), new Priorities(new()),
         new ImmutableLists([1, 2], ["a"], [1.5]), new ImmutableLists([], [], []), new ImmutableLists(default, null!, null!),
-        new ImmutableMaps(ImmutableDictionary<string, int>.Empty.Add("a", 1).Add("b", 2), ["x", "y"], ImmutableSortedDictionary<int, string>.Empty.Add(2, "b").Add(1, "a"), [3, 1]),
+        new ImmutableMaps(
+            ImmutableDictionary<string, int>.Empty.Add("a", 1).Add("b", 2),
+            ["x", "y"],
+            ImmutableSortedDictionary<int, string>.Empty.Add(2, "b").Add(1, "a"),
+            [3, 1]),
         new ImmutableMaps(ImmutableDictionary<string, int>.Empty, [], ImmutableSortedDictionary<int, string>.Empty, []),
-        new ImmutableInterfaces(ImmutableList.Create(1), ImmutableDictionary<string, int>.Empty.Add("a", 1), ImmutableHashSet.Create("s")),
+        new ImmutableInterfaces(
+            ImmutableList.Create(1), ImmutableDictionary<string, int>.Empty.Add("a", 1), ImmutableHashSet.Create("s")),
         new ImmutableQueues([1, 2], [1, 2]), new ImmutableQueues([], []),
-        new FrozenCollections(new Dictionary<string, int> { ["a"] = 1, ["b"] = 2 }.ToFrozenDictionary(), new[] { 1, 2 }.ToFrozenSet()),
-        new ReadOnlyCollections(new([1, 2]), new(new Dictionary<string, int> { ["a"] = 1 })), new ReadOnlyCollections(new([]), new(new Dictionary<string, int>())),
+        new FrozenCollections(
+            new Dictionary<string, int> { ["a"] = 1, ["b"] = 2 }.ToFrozenDictionary(), new[] { 1, 2 }.ToFrozenSet()),
+        new ReadOnlyCollections(new([1, 2]), new(new Dictionary<string, int> { ["a"] = 1 })),
+        new ReadOnlyCollections(new([]), new(new Dictionary<string, int>())),
         new ObservableCollections(["a", "b"], [1]), new ObservableCollections([], []),
-        new ConcurrentCollections(new(new Dictionary<string, int> { ["a"] = 1 }), new([1, 2]), [3]), new ConcurrentCollections(new(), new(), []),
+        new ConcurrentCollections(new(new Dictionary<string, int> { ["a"] = 1 }), new([1, 2]), [3]),
+        new ConcurrentCollections(new(), new(), []),
         new LinkedItems(new([1, 2])), new LinkedItems(new()),
         new OldCollections { List = [1, "a"], Table = new() { ["a"] = 1 } }, new OldCollections(),
         new OwnCollection { Name = "n", Tags = ["a", "b"] }, new OwnCollection(),
@@ -143,9 +172,11 @@ public sealed record Priorities(PriorityQueue<int, int> Jobs);
 public sealed record ImmutableLists(ImmutableArray<int> Numbers, ImmutableList<string> Texts, ImmutableList<double> Values);
 
 public sealed record ImmutableMaps(
-    ImmutableDictionary<string, int> Map, ImmutableHashSet<string> Set, ImmutableSortedDictionary<int, string> Sorted, ImmutableSortedSet<int> SortedSet);
+    ImmutableDictionary<string, int> Map, ImmutableHashSet<string> Set,
+    ImmutableSortedDictionary<int, string> Sorted, ImmutableSortedSet<int> SortedSet);
 
-public sealed record ImmutableInterfaces(IImmutableList<int> List, IImmutableDictionary<string, int> Map, IImmutableSet<string> Set);
+public sealed record ImmutableInterfaces(
+    IImmutableList<int> List, IImmutableDictionary<string, int> Map, IImmutableSet<string> Set);
 
 public sealed record ImmutableQueues(ImmutableQueue<int> Queue, ImmutableStack<int> Stack);
 
@@ -155,7 +186,8 @@ public sealed record ReadOnlyCollections(ReadOnlyCollection<int> List, ReadOnlyD
 
 public sealed record ObservableCollections(ObservableCollection<string> Names, Collection<int> Numbers);
 
-public sealed record ConcurrentCollections(ConcurrentDictionary<string, int> Map, ConcurrentStack<int> Stack, ConcurrentBag<int> Bag);
+public sealed record ConcurrentCollections(
+    ConcurrentDictionary<string, int> Map, ConcurrentStack<int> Stack, ConcurrentBag<int> Bag);
 
 public sealed record LinkedItems(LinkedList<int> Items);
 

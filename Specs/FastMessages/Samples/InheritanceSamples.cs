@@ -6,7 +6,8 @@ internal static class InheritanceSamples
     public static object[] Create() =>
     [
         new OrderCreated("7", 1, "ann"), new OrderCreated(null!, 0, null!),
-        new OrderCancelled { OrderId = "7", Reason = "late" }, new OrderCancelled { OrderId = "7", Reason = null, IsFinal = false },
+        new OrderCancelled { OrderId = "7", Reason = "late" },
+        new OrderCancelled { OrderId = "7", Reason = null, IsFinal = false },
         new PremiumUser("a", "e", 3, 20), new PremiumUser("a", "e", null, 0),
         new LoudAnimal { Sound = "wow" }, new LoudAnimal { Sound = "" }, new LoudAnimal(),
         new HidesMember { Value = "text" }, Hidden("text", 5), new HidesMember(),
@@ -18,7 +19,8 @@ internal static class InheritanceSamples
         new ClosedGeneric { Value = 5, Name = "n" }, new ClosedGeneric(),
         new ByInterface { Id = 4 }, new ByInterface { Id = 0 },
         ExplicitInterface.Of(7), ExplicitInterface.Of(0),
-        new OpenRequest("a") { CorrelationId = new Guid("11111111-2222-3333-4444-555555555555") }, new OpenRequest("a") { CorrelationId = Guid.Empty },
+        new OpenRequest("a") { CorrelationId = new Guid("11111111-2222-3333-4444-555555555555") },
+        new OpenRequest("a") { CorrelationId = Guid.Empty },
         new SealedProperty { Kind = "x" }, new SealedProperty { Kind = null },
         new ThirdLevel { A = 1, B = 2, C = 3 }, new ThirdLevel { A = 0, B = 0, C = 0 },
     ];

@@ -14,7 +14,9 @@ internal static class PackedSamples
         new PackedOptionalTime(_utc.ToLocalTime(), [_utc.ToLocalTime()]), new PackedOptionalTime(null, []),
         new PackedInnerTime(new PackedStructTime(_utc.ToLocalTime(), 1)), new PackedInnerTime(default),
         new PackedActor(actor, "a"), new PackedActor(null, ""),
-        new PackedInitialValues { IsEnabled = false, Note = null, Retries = 0 }, new PackedInitialValues(), new PackedInitialValues { Retries = 5 },
+        new PackedInitialValues { IsEnabled = false, Note = null, Retries = 0 },
+        new PackedInitialValues(),
+        new PackedInitialValues { Retries = 5 },
         new PackedUnionMember(new PackedA(1)), new PackedUnionMember(new PackedB("b")), new PackedUnionMember(null),
         new PackedVersioned { Name = "a", Value = 1 }, new PackedVersioned(),
         new PackedIgnored { Name = "a", Secret = "s" }, new PackedIgnored(),
@@ -25,7 +27,8 @@ internal static class PackedSamples
         PackedWithCallback.Of("a"), PackedWithCallback.Of(null),
         new PackedTree { Name = "a", Children = [new PackedTree { Name = "b" }] }, new PackedTree(),
         new PackedShared(new PackedRecord("a", 1, []), null),
-        new HoldsPacked(new PackedRecord("a", 1, []), new PackedTimes(_utc, _utc.ToLocalTime(), default)), new HoldsPacked(null, null),
+        new HoldsPacked(new PackedRecord("a", 1, []), new PackedTimes(_utc, _utc.ToLocalTime(), default)),
+        new HoldsPacked(null, null),
         new PackedComparer { Headers = new(StringComparer.OrdinalIgnoreCase) { ["A"] = "1" } }, new PackedComparer(),
     ];
 }

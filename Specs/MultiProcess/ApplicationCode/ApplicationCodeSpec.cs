@@ -2,15 +2,19 @@ using System.Xml.Linq;
 
 namespace ActorUdp.Specs.MultiProcess.ApplicationCode;
 
-/// <summary>All peers wait for a transport's thread. So it runs no code of an application, except what the documentation says.</summary>
-public sealed class ApplicationCodeSpec(ApplicationCodeSpec.Applications applications) : IClassFixture<ApplicationCodeSpec.Applications>
+/// <summary>
+/// All peers wait for a transport's thread. So it runs no code of an application, except what the documentation says.
+/// </summary>
+public sealed class ApplicationCodeSpec(ApplicationCodeSpec.Applications applications)
+    : IClassFixture<ApplicationCodeSpec.Applications>
 {
     /// <summary>What may run on the thread, with the member whose documentation says so.</summary>
     private static readonly Dictionary<string, string> _documented = new()
     {
         ["UdpTransport.Register(PayloadHandler)"] = "T:ActorUdp.PayloadHandler",
         ["UdpTransport.Register(PayloadBatchHandler)"] = "T:ActorUdp.PayloadBatchHandler",
-        ["ConsensusTransport.ctor(IConsensusHandler)"] = "M:ActorUdp.Consensus.IConsensusHandler.OnMessages(ActorUdp.Consensus.MessageBatch@)",
+        ["ConsensusTransport.ctor(IConsensusHandler)"] =
+            "M:ActorUdp.Consensus.IConsensusHandler.OnMessages(ActorUdp.Consensus.MessageBatch@)",
     };
 
     private static readonly string[] _others =
@@ -68,7 +72,9 @@ public sealed class ApplicationCodeSpec(ApplicationCodeSpec.Applications applica
         var assembly = member.Contains("Consensus", StringComparison.Ordinal) ? "ActorUdp.Consensus" : "ActorUdp";
         var documentation = XDocument.Load(Path.Combine(AppContext.BaseDirectory, assembly + ".xml")).Descendants("member")
             .Single(documented => documented.Attribute("name")!.Value == member).Value;
-        Assert.Contains("on the transport's thread, so all peers wait for it", string.Join(' ', documentation.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)));
+        Assert.Contains(
+            "on the transport's thread, so all peers wait for it",
+            string.Join(' ', documentation.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)));
     }
 
     [Fact]

@@ -18,7 +18,8 @@ internal sealed class ChannelApplication : IDisposable
 
     private readonly CertificateAuthority _authority = new("authority");
     private readonly X509Certificate2 _certificate;
-    private readonly MeterListener _meters = new() { InstrumentPublished = static (instrument, listener) => listener.EnableMeasurementEvents(instrument) };
+    private readonly MeterListener _meters =
+        new() { InstrumentPublished = static (instrument, listener) => listener.EnableMeasurementEvents(instrument) };
     private readonly ActivityListener _activities = new()
     {
         ShouldListenTo = static _ => Enter(Traces),
@@ -69,8 +70,10 @@ internal sealed class ChannelApplication : IDisposable
 
         to.ReceiveStreams(new Store());
         var options = new StreamOptions { Progress = new Progress("StreamOptions.Progress(IProgress`1)") };
-        await from.SendStreamAsync(to.LocalAddress, "stream", new Content("UdpTransport.SendStreamAsync(Stream)"), options).WaitAsync(_timeout);
-        await from.SendStreamAsync(to.LocalAddress, "blocks", Blocks("UdpTransport.SendStreamAsync(IAsyncEnumerable`1)")).WaitAsync(_timeout);
+        await from.SendStreamAsync(to.LocalAddress, "stream", new Content("UdpTransport.SendStreamAsync(Stream)"), options)
+            .WaitAsync(_timeout);
+        await from.SendStreamAsync(to.LocalAddress, "blocks", Blocks("UdpTransport.SendStreamAsync(IAsyncEnumerable`1)"))
+            .WaitAsync(_timeout);
         await Places.Entered(Metrics, "UdpTransport.ConfigureWebSocket(Func`4 of PeerAddress)");
         await from.DisconnectAsync(to.LocalAddress).WaitAsync(_timeout);
         await Task.WhenAll(a.Terminate(), b.Terminate()).WaitAsync(_timeout);
@@ -79,7 +82,8 @@ internal sealed class ChannelApplication : IDisposable
         {
             var channel = from.Open(to.LocalAddress, ChannelKind.Ordinary, recipient);
             return Eventually.Holds(
-                () => channel.TrySend([1]) == SendResult.Accepted && Places.StackOf(place) is { Length: > 0 }, () => $"{place} isn't on the thread");
+                () => channel.TrySend([1]) == SendResult.Accepted && Places.StackOf(place) is { Length: > 0 },
+                () => $"{place} isn't on the thread");
         }
     }
 

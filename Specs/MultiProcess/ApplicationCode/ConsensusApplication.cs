@@ -50,7 +50,9 @@ internal static class ConsensusApplication
         await Task.WhenAll(a.Terminate(), b.Terminate()).WaitAsync(_timeout);
 
         ActorSystem Start(string name) => ActorSystem.Create(
-            name, ConfigurationFactory.ParseString("""actor-udp { hostname = "127.0.0.1", port = 0 }""").WithFallback(AkkaParts.Config));
+            name,
+            ConfigurationFactory.ParseString("""actor-udp { hostname = "127.0.0.1", port = 0 }""")
+                .WithFallback(AkkaParts.Config));
     }
 
     private readonly struct Content : IMessageContent

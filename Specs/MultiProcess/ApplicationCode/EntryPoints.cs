@@ -15,10 +15,16 @@ internal static class EntryPoints
 
     /// <summary>Each delegate, interface and abstract class, with the type and the member that accepts it.</summary>
     public static IEnumerable<string> All() =>
-        from assembly in new[] { "ActorUdp", "ActorUdp.Remote", "ActorUdp.Consensus", "ActorUdp.FastMessages", "ActorUdp.Hosting", "ActorUdp.Dashboard" }
+        from assembly in new[]
+        {
+            "ActorUdp", "ActorUdp.Remote", "ActorUdp.Consensus", "ActorUdp.FastMessages",
+            "ActorUdp.Hosting", "ActorUdp.Dashboard",
+        }
         from type in Assembly.Load(assembly).GetExportedTypes()
         where !typeof(Delegate).IsAssignableFrom(type)
-        from member in type.GetMembers(BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly).OfType<MethodBase>()
+        from member in type
+            .GetMembers(BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly)
+            .OfType<MethodBase>()
         from accepted in member.GetParameters().Select(parameter => parameter.ParameterType).Concat(ConstraintsOf(member))
         let element = accepted.GetElementType() ?? accepted
         where typeof(Delegate).IsAssignableFrom(element) || element.IsAbstract
@@ -27,9 +33,13 @@ internal static class EntryPoints
         select $"{type.Name}.{member.Name.Replace("set_", "").Trim('.')}({name})";
 
     private static IEnumerable<Type> ConstraintsOf(MethodBase member) =>
-        member.IsGenericMethod ? member.GetGenericArguments().SelectMany(argument => argument.GetGenericParameterConstraints()) : [];
+        member.IsGenericMethod
+            ? member.GetGenericArguments().SelectMany(argument => argument.GetGenericParameterConstraints())
+            : [];
 
     // Delegates of .NET say little without their argument.
     private static string NameOf(Type type) =>
-        type.IsGenericType && typeof(Delegate).IsAssignableFrom(type) ? $"{type.Name} of {type.GetGenericArguments()[0].Name}" : type.Name;
+        type.IsGenericType && typeof(Delegate).IsAssignableFrom(type)
+            ? $"{type.Name} of {type.GetGenericArguments()[0].Name}"
+            : type.Name;
 }

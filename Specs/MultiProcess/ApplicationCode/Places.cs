@@ -23,5 +23,6 @@ internal static class Places
     public static string? StackOf(string place) => _stacks.GetValueOrDefault(place);
 
     public static Task Entered(params string[] places) => Eventually.Holds(
-        () => places.All(_stacks.ContainsKey), () => $"never called: {string.Join(", ", places.Where(place => !_stacks.ContainsKey(place)))}");
+        () => places.All(_stacks.ContainsKey),
+        () => $"never called: {string.Join(", ", places.Where(place => !_stacks.ContainsKey(place)))}");
 }

@@ -22,11 +22,19 @@ public sealed class BlockedPathSpec
         var sender = await scene.Start(scene.Plan(1, listen: "198.18.1.2:0"), host: plan.HostA);
 
         // One protocol is blocked from the start, then the other one, and then single directions.
-        string[] blocked = ["meta l4proto udp", "meta l4proto tcp", $"meta l4proto udp ip daddr {LabPlan.ServerAddress}", $"meta l4proto udp ip saddr {LabPlan.ServerAddress}"];
+        string[] blocked =
+        [
+            "meta l4proto udp",
+            "meta l4proto tcp",
+            $"meta l4proto udp ip daddr {LabPlan.ServerAddress}",
+            $"meta l4proto udp ip saddr {LabPlan.ServerAddress}",
+        ];
         for (var i = 0; i < blocked.Length; i++)
         {
             new ToolCall(
-                "nft", $"add table inet blocked; add chain inet blocked forward {{ type filter hook forward priority 0; }}; add rule inet blocked forward {blocked[i]} drop")
+                "nft",
+                "add table inet blocked; add chain inet blocked forward { type filter hook forward priority 0; }; "
+                    + $"add rule inet blocked forward {blocked[i]} drop")
                 .In(plan.LeftRouter).Run();
             await sender.Send([receiver.HostAndPort], Count, Size, (ushort)(i + 1), ChannelKind.Bulk).End();
             await sender.Flush();

@@ -59,13 +59,16 @@ public sealed class LabSpec
     public async Task A_cut_path_answers_again_and_loses_nothing()
     {
         await using var lab = CommandProcess.Run(
-            "lab", "--tls", "--loss", "0", "--rtt", "1", "--rate", "20mbit", "--seconds", "1", "--cut", "1", "--vs", "none", "--json");
+            "lab", "--tls", "--loss", "0", "--rtt", "1", "--rate", "20mbit", "--seconds",
+            "1", "--cut", "1", "--vs", "none", "--json");
         (var exitCode, var output) = await lab.End();
 
         Assert.True(exitCode == 0, lab.Errors);
         var figures = JsonDocument.Parse(output).RootElement.GetProperty("actorUdp");
         Assert.Equal(JsonValueKind.Number, figures.GetProperty("firstPingAfterCutMs").ValueKind);
-        Assert.Equal(figures.GetProperty("delivery").GetProperty("accepted").GetInt64(), figures.GetProperty("delivery").GetProperty("received").GetInt64());
+        Assert.Equal(
+            figures.GetProperty("delivery").GetProperty("accepted").GetInt64(),
+            figures.GetProperty("delivery").GetProperty("received").GetInt64());
         Assert.Empty(Namespaces(lab.Id));
     }
 

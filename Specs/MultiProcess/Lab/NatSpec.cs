@@ -34,12 +34,16 @@ public sealed class NatSpec
         var address = await StartAsync(server, "server", $"hostname = {LabPlan.ServerAddress}");
         string[] names = [.. Enumerable.Range(0, Clients).Select(n => $"client-{n}")];
         foreach (var name in names)
-            await StartAsync(clients, name, $"hostname = {LabPlan.ClientAddress}, public-hostname = localhost, public-port = 8081");
+        {
+            await StartAsync(
+                clients, name, $"hostname = {LabPlan.ClientAddress}, public-hostname = localhost, public-port = 8081");
+        }
 
         for (var round = 0; round < 3; round++)
         {
             var told = Task.WhenAll(names.Select(name => clients.AskAsync(
-                "act", _limit, default, ("node", name), ("act", $"{Act.Tell}"), ("to", address), ("detail", "1000"), ("seconds", 60))));
+                "act", _limit, default, ("node", name), ("act", $"{Act.Tell}"),
+                ("to", address), ("detail", "1000"), ("seconds", 60))));
             if (round > 0)
                 Flush(plan.LeftRouter);
             Assert.All(await told, AssertBest);
@@ -67,7 +71,14 @@ public sealed class NatSpec
     private static void Flush(string router)
     {
         var routes = NetworkNamespaces.Ip($"-n {router} route show dev {LabPlan.Wan} scope global").Run().Trim();
-        foreach (var step in (string[])[$"link set dev {LabPlan.Wan} down", $"link set dev {LabPlan.Wan} up", $"route add {routes} dev {LabPlan.Wan}"])
+        foreach (var step in (string[])
+        [
+            $"link set dev {LabPlan.Wan} down",
+            $"link set dev {LabPlan.Wan} up",
+            $"route add {routes} dev {LabPlan.Wan}",
+        ])
+        {
             NetworkNamespaces.Ip($"-n {router} {step}").Run();
+        }
     }
 }

@@ -61,7 +61,10 @@ public sealed class PathMtuSpec
             {
                 var plan = network.Plan;
                 foreach ((var host, var device) in (ReadOnlySpan<(string, string)>)
-                    [(plan.HostA, "eth0"), (plan.LeftRouter, "a"), (plan.LeftRouter, LabPlan.Wan), (plan.RightRouter, LabPlan.Wan), (plan.RightRouter, "b"), (plan.HostB, "eth0")])
+                    [
+                        (plan.HostA, "eth0"), (plan.LeftRouter, "a"), (plan.LeftRouter, LabPlan.Wan),
+                        (plan.RightRouter, LabPlan.Wan), (plan.RightRouter, "b"), (plan.HostB, "eth0"),
+                    ])
                 {
                     SetMtu(host, device, mtu).Run();
                 }

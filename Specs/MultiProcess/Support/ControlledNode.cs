@@ -51,7 +51,8 @@ internal sealed class ControlledNode : IAsyncDisposable
     public TimeSpan ProcessorTime => _process.ProcessorTime;
 
     /// <summary>Returns the names of the threads. Linux only.</summary>
-    public string[] ThreadNames() => [.. Directory.GetDirectories($"/proc/{_process.Id}/task").Select(ThreadName).OfType<string>()];
+    public string[] ThreadNames() =>
+        [.. Directory.GetDirectories($"/proc/{_process.Id}/task").Select(ThreadName).OfType<string>()];
 
     /// <summary>Starts a new process with some nodes.</summary>
     /// <param name="nodes">The nodes.</param>
@@ -77,17 +78,19 @@ internal sealed class ControlledNode : IAsyncDisposable
         int burst = 1,
         TimeSpan interval = default)
     {
-        return new Sending(this, [.. peers.Select((peer, number) => Ask("send", _sendLimit, ("series", JsonSerializer.SerializeToNode(new NumberSeries
-        {
-            Address = peer,
-            Peer = number,
-            Channel = channel,
-            Series = series,
-            Count = count,
-            Size = size,
-            Burst = burst,
-            Interval = interval,
-        })!)))]);
+        return new Sending(
+            this,
+            [.. peers.Select((peer, number) => Ask("send", _sendLimit, ("series", JsonSerializer.SerializeToNode(new NumberSeries
+            {
+                Address = peer,
+                Peer = number,
+                Channel = channel,
+                Series = series,
+                Count = count,
+                Size = size,
+                Burst = burst,
+                Interval = interval,
+            })!)))]);
     }
 
     /// <summary>Waits until the peers have acknowledged all messages.</summary>
@@ -99,7 +102,8 @@ internal sealed class ControlledNode : IAsyncDisposable
 
     /// <summary>Waits until the node has received this number of messages, including duplicates.</summary>
     public Task Received(long total) => Eventually.Holds(
-        () => Ledger.Messages >= total, () => $"{_name} has received {Ledger.Messages} messages instead of {total}: {_process.Errors}");
+        () => Ledger.Messages >= total,
+        () => $"{_name} has received {Ledger.Messages} messages instead of {total}: {_process.Errors}");
 
     public async Task<NodeReport> Report() => new(await Ask("report", TimeLimit));
 
@@ -148,9 +152,13 @@ internal sealed class ControlledNode : IAsyncDisposable
         Events("MessagesUndelivered").Where(e => reason is null || e.Text("reason") == reason).Sum(e => (long)e.Json["count"]!);
 
     /// <summary>Ends the process as a user would.</summary>
-    public async Task End() => Assert.True(await _process.EndAsync(), $"{_name} did not end in time with exit code 0: {_process.Errors}");
+    public async Task End() =>
+        Assert.True(await _process.EndAsync(), $"{_name} did not end in time with exit code 0: {_process.Errors}");
 
-    /// <summary>Ends a process with a <see cref="FakeClock"/>, whose exit code means nothing: libfaketime releases memory that other threads still use.</summary>
+    /// <summary>
+    /// Ends a process with a <see cref="FakeClock"/>, whose exit code means nothing: libfaketime releases memory that other
+    /// threads still use.
+    /// </summary>
     public async Task EndWithFakeClock() =>
         Assert.True(await _process.EndAsync() || _process.HasEnded, $"{_name} did not end in time: {_process.Errors}");
 
@@ -179,7 +187,9 @@ internal sealed class ControlledNode : IAsyncDisposable
 
     private static NodeProcess NewProcess(IReadOnlyDictionary<string, string>? environment, string? host)
     {
-        var start = host is null ? NodeProcess.ProgramOf<NumberNode>(NumberNode.VerbName) : LabNetwork.ProgramOn(host, NumberNode.VerbName);
+        var start = host is null
+            ? NodeProcess.ProgramOf<NumberNode>(NumberNode.VerbName)
+            : LabNetwork.ProgramOn(host, NumberNode.VerbName);
         foreach ((var name, var value) in environment ?? new Dictionary<string, string>())
             start.Environment[name] = value;
         return NodeProcess.Start(NumberNode.VerbName, start);
@@ -192,7 +202,8 @@ internal sealed class ControlledNode : IAsyncDisposable
             var started = new List<ControlledNode>();
             foreach (var options in nodes)
             {
-                var result = await process.AskAsync("start", TimeLimit, CancellationToken.None, ("options", JsonSerializer.SerializeToNode(options)!));
+                var result = await process.AskAsync(
+                    "start", TimeLimit, CancellationToken.None, ("options", JsonSerializer.SerializeToNode(options)!));
                 started.Add(new ControlledNode(process, (string)result["address"]!, options, isReusable));
             }
             return [.. started];
@@ -227,7 +238,8 @@ internal sealed class ControlledNode : IAsyncDisposable
     {
         /// <summary>Waits until all are accepted.</summary>
         /// <returns>How many messages were accepted for each peer.</returns>
-        public async Task<int> End(TimeSpan? timeLimit = null) => (int)(await Task.WhenAll(sent).WaitAsync(timeLimit ?? TimeLimit))[0]["accepted"]!;
+        public async Task<int> End(TimeSpan? timeLimit = null) =>
+            (int)(await Task.WhenAll(sent).WaitAsync(timeLimit ?? TimeLimit))[0]["accepted"]!;
 
         /// <summary>Ends all messages of the node.</summary>
         /// <inheritdoc cref="End"/>

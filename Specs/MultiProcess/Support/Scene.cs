@@ -51,8 +51,11 @@ internal sealed class Scene : IAsyncDisposable
     public Task<ControlledNode> Start(ushort origin, string settings = "", string? listen = null) =>
         Start(Plan(origin, settings, listen));
 
-    /// <summary>Starts a node in a process of its own. Without an environment or a host, an earlier spec may have used it.</summary>
-    public async Task<ControlledNode> Start(NumberNodeOptions plan, IReadOnlyDictionary<string, string>? environment = null, string? host = null) =>
+    /// <summary>
+    /// Starts a node in a process of its own. Without an environment or a host, an earlier spec may have used it.
+    /// </summary>
+    public async Task<ControlledNode> Start(
+        NumberNodeOptions plan, IReadOnlyDictionary<string, string>? environment = null, string? host = null) =>
         environment is null && host is null
             ? Add(await ControlledNode.StartReusable(plan, ControlledNode.Idle.Take()))
             : (await Start([plan], environment, host))[0];

@@ -31,7 +31,8 @@ public sealed class AkkaSettingsSpec : SettingsSpec
         "use-dispatcher = akka.actor.default-dispatcher", "default-remote-dispatcher.executor = fork-join-executor",
         "default-remote-dispatcher.fork-join-executor.parallelism-min = 1",
         "default-remote-dispatcher.fork-join-executor.parallelism-factor = 1",
-        "default-remote-dispatcher.fork-join-executor.parallelism-max = 4", "default-remote-dispatcher.channel-executor.priority = low",
+        "default-remote-dispatcher.fork-join-executor.parallelism-max = 4",
+        "default-remote-dispatcher.channel-executor.priority = low",
 
         // RaisedLimitsSpec checks these.
         "handshake-timeout = 16 s", "system-message-buffer-size = 30000", "transport-failure-detector.heartbeat-interval = 5 s",
@@ -57,15 +58,19 @@ public sealed class AkkaSettingsSpec : SettingsSpec
         "backoff-interval = 1 s", "resend-interval = 1 s", "resend-limit = 100", "system-message-ack-piggyback-timeout = 1 s",
         "gremlin.debug = on", "transport-failure-detector.implementation-class = \"Akka.Remote.DeadlineFailureDetector\"",
         "transport-failure-detector.heartbeat-interval = 1 s", "transport-failure-detector.acceptable-heartbeat-pause = 10 s",
-        "backoff-remote-dispatcher.executor = fork-join-executor", "backoff-remote-dispatcher.fork-join-executor.parallelism-min = 1",
-        "backoff-remote-dispatcher.fork-join-executor.parallelism-max = 1", "backoff-remote-dispatcher.channel-executor.priority = high",
+        "backoff-remote-dispatcher.executor = fork-join-executor",
+        "backoff-remote-dispatcher.fork-join-executor.parallelism-min = 1",
+        "backoff-remote-dispatcher.fork-join-executor.parallelism-max = 1",
+        "backoff-remote-dispatcher.channel-executor.priority = high",
         "dot-netty.udp.transport-protocol = tcp", "dot-netty.udp.port = 9000", "helios.udp.port = 9000",
     ];
 
     private static readonly string[] _reportedOfTransport =
     [
-        "log-transport = on", "enforce-ip-family = on", "write-buffer-high-water-mark = 1 MiB", "write-buffer-low-water-mark = 1 KiB",
-        "batching.enabled = off", "batching.max-pending-writes = 10", "enable-backwards-compatibility = on", "enable-pooling = off",
+        "log-transport = on", "enforce-ip-family = on",
+        "write-buffer-high-water-mark = 1 MiB", "write-buffer-low-water-mark = 1 KiB",
+        "batching.enabled = off", "batching.max-pending-writes = 10",
+        "enable-backwards-compatibility = on", "enable-pooling = off",
         "tcp-reuse-addr = on", "tcp-keepalive = off", "tcp-nodelay = off", "backlog = 100", "byte-order = big-endian",
         "use-dispatcher-for-io = akka.actor.default-dispatcher",
         "server-socket-worker-pool.pool-size-min = 1", "server-socket-worker-pool.pool-size-factor = 2",
@@ -103,7 +108,8 @@ public sealed class AkkaSettingsSpec : SettingsSpec
         [
             // Names and values.
             "remoting-terminator", "remote-watcher", "remote-deployment-watcher", "heartbeat-timer", "handshake-timer",
-            "associate-retry", "handler.write", "handler.notify", "off-for-windows", "little-endian", "big-endian", "local-machine",
+            "associate-retry", "handler.write", "handler.notify", "off-for-windows",
+            "little-endian", "big-endian", "local-machine",
             "current-user", "default-key-set", "machine-key-set", "persist-key-set", "user-key-set", "user-protected",
 
             // Keys outside akka.remote.

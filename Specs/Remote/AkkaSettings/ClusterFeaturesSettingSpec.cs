@@ -32,5 +32,6 @@ public sealed class ClusterFeaturesSettingSpec
         Assert.Null(GracePeriodNote.For(Read("") with { Platform = Platform.Container }));
 
     private static UdpSettings Read(string settings) =>
-        UdpSettings.CreateFromRoot(ConfigurationFactory.ParseString($"actor-udp {{ {settings} }}").WithFallback(UdpSettings.DefaultConfig()), out _);
+        UdpSettings.CreateFromRoot(
+            ConfigurationFactory.ParseString($"actor-udp {{ {settings} }}").WithFallback(UdpSettings.DefaultConfig()), out _);
 }

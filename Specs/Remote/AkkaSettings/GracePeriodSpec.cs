@@ -13,12 +13,16 @@ public sealed class GracePeriodSpec
     [InlineData("/run/.containerenv", 10, "for 10 s")]
     [InlineData("DOTNET_RUNNING_IN_CONTAINER=true", 10, "for 10 s")]
     [InlineData("container=podman", 10, "for 10 s")]
-    [InlineData("/.dockerenv DOTNET_RUNNING_IN_CONTAINER=true KUBERNETES_SERVICE_HOST=api", 30, "in Kubernetes, so it assumes that it may live for 30 s")]
+    [InlineData(
+        "/.dockerenv DOTNET_RUNNING_IN_CONTAINER=true KUBERNETES_SERVICE_HOST=api",
+        30,
+        "in Kubernetes, so it assumes that it may live for 30 s")]
     public void The_platform_decides_and_the_log_says_what_is_assumed(string signs, int seconds, string? note)
     {
         var found = signs.Split(' ').Select(sign => sign.Split('=')).ToDictionary(sign => sign[0], sign => sign[^1]);
 
-        var settings = Read("grace-period = auto, lossless-hand-off = on", Platform.Detect(found.GetValueOrDefault, found.ContainsKey));
+        var settings = Read(
+            "grace-period = auto, lossless-hand-off = on", Platform.Detect(found.GetValueOrDefault, found.ContainsKey));
 
         Assert.Equal(seconds, settings.GracePeriod.TotalSeconds);
         if (note is null)
@@ -46,5 +50,6 @@ public sealed class GracePeriodSpec
         Assert.Same(Platform.OfProcess, UdpTransport.Get(node.System).Settings.Platform);
     }
 
-    private static UdpSettings Read(Config section, Platform platform) => UdpSettings.Read(section, new() { Platform = platform });
+    private static UdpSettings Read(Config section, Platform platform) =>
+        UdpSettings.Read(section, new() { Platform = platform });
 }

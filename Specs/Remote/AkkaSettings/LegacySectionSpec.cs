@@ -64,7 +64,8 @@ public sealed class LegacySectionSpec(Certificates certificates) : SettingsSpec,
 
     [Fact]
     public void It_chooses_the_kind_of_address() =>
-        Assert.True(NodeWiring.Of(Start("a", Remoting.Udp, $"{Helios}.dns-use-ipv6 = on").System)!.Local.Services.Settings.PrefersIPv6);
+        Assert.True(
+            NodeWiring.Of(Start("a", Remoting.Udp, $"{Helios}.dns-use-ipv6 = on").System)!.Local.Services.Settings.PrefersIPv6);
 
     [Theory]
     [InlineData("actor-udp.tls.mode = accept")]

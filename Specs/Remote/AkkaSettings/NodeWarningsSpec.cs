@@ -45,7 +45,8 @@ public sealed class NodeWarningsSpec : SettingsSpec
     [InlineData("akka.cluster.seed-nodes = [\"akka.tcp://shop@127.0.0.1:1\"]", false, "the provider has no Akka.Cluster")]
     [InlineData("actor-udp.tls.mode = use", false, "anyone can still send")]
     [InlineData($"{Tcp}.maximum-frame-size = 8 MiB, actor-udp.send-queue.overflow = 1 MiB", false, "if it has to wait")]
-    [InlineData("actor-udp.fast-failover = on, akka.cluster.downing-provider-class = \"\"", true, "Keep the split-brain resolver")]
+    [InlineData(
+        "actor-udp.fast-failover = on, akka.cluster.downing-provider-class = \"\"", true, "Keep the split-brain resolver")]
     [InlineData(Legacy, true, "has no margin")]
     public async Task Other_nodes_log_theirs(string settings, bool isClustered, string message)
     {

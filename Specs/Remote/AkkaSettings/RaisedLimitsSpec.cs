@@ -27,9 +27,11 @@ public sealed class RaisedLimitsSpec : SettingsSpec
     [InlineData($"akka.remote.transport-failure-detector.{Pause} = 1 s", "give-up-timeout = 2 m")]
     [InlineData($"akka.remote.transport-failure-detector.{Pause} = 10 m", "give-up-timeout = 604 s")]
     [InlineData($"akka.remote.transport-failure-detector.{Pause} = 10 m", "idle-timeout = 1208 s")]
-    [InlineData($"akka.remote.transport-failure-detector.{Pause} = 10 m, actor-udp.idle-timeout = 6 m", "give-up-timeout = 359 s")]
+    [InlineData(
+        $"akka.remote.transport-failure-detector.{Pause} = 10 m, actor-udp.idle-timeout = 6 m", "give-up-timeout = 359 s")]
     [InlineData($"akka.remote.watch-failure-detector.{Pause} = 30 d", "give-up-timeout = 12 h")]
-    [InlineData($"akka.cluster {{ failure-detector.{Pause} = 1 m, split-brain-resolver.stable-after = 4 m }}", "give-up-timeout = 5 m")]
+    [InlineData(
+        $"akka.cluster {{ failure-detector.{Pause} = 1 m, split-brain-resolver.stable-after = 4 m }}", "give-up-timeout = 5 m")]
     [InlineData($"akka.cluster.failure-detector.{Pause} = soon", "give-up-timeout = 2 m")]
     [InlineData("akka.remote.initial-system-message-delivery-timeout = 10 m", "give-up-timeout = 10 m")]
     [InlineData($"{Tcp}.connection-timeout = 10 m", "give-up-timeout = 10 m")]

@@ -59,7 +59,8 @@ public sealed class WrittenBackSettingsSpec
         await system.Terminate();
 
         Assert.Equal((TimeSpan.FromMinutes(2), 16), (settings.GiveUpTimeout, settings.OrdinaryLanes));
-        Assert.Equal(15 * MonotonicNanos.PerSecond, RemoteDefaults.TimeoutsOf(config, remoting, new(system.Settings.Config)).Answer);
+        Assert.Equal(
+            15 * MonotonicNanos.PerSecond, RemoteDefaults.TimeoutsOf(config, remoting, new(system.Settings.Config)).Answer);
     }
 
     [Fact]
@@ -145,8 +146,12 @@ public sealed class WrittenBackSettingsSpec
     [Fact]
     public void Only_a_long_wait_that_is_chosen_is_on()
     {
-        var bound = UdpSettings.Bind([new("Port", "9000"), new("SendQueue", null), new("FastMessages:1", "b"), new("FastMessages:0", "a")]);
-        var chosen = UdpSettings.Bind([new("HoldMessages", "True"), new("GracePeriod", "00:00:30")]) with { Platform = Platform.Container };
+        var bound = UdpSettings.Bind(
+            [new("Port", "9000"), new("SendQueue", null), new("FastMessages:1", "b"), new("FastMessages:0", "a")]);
+        var chosen = UdpSettings.Bind([new("HoldMessages", "True"), new("GracePeriod", "00:00:30")]) with
+        {
+            Platform = Platform.Container,
+        };
 
         Assert.Equal(new UdpSettings { Port = 9000, FastMessages = ["a", "b"] }, bound);
         Assert.Equal((false, false), (bound.HoldsMessagesLong, bound.WaitsForBacklogs));
@@ -165,7 +170,8 @@ public sealed class WrittenBackSettingsSpec
         Assert.Contains(expected, thrown.Message, StringComparison.Ordinal);
     }
 
-    private static string AsInDotNet(object value) => value is TextList ? "" : Convert.ToString(value, CultureInfo.InvariantCulture)!;
+    private static string AsInDotNet(object value) =>
+        value is TextList ? "" : Convert.ToString(value, CultureInfo.InvariantCulture)!;
 
     private static void AssertSameMeaning(Config expected, Config actual, UdpSettings[]? nodes = null)
     {

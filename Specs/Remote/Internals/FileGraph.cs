@@ -58,7 +58,10 @@ internal sealed partial class FileGraph
     private static partial Regex Name();
 
     // One of another type than its name, one of an enum, or a nested class.
-    [GeneratedRegex(@"\b(?<type>[A-Z]\w*|string|long|void)>?\?? (?!\k<type>\b)(?<name>[A-Z]\w+)\b|^    (?<name>[A-Z]\w+),$|^    private sealed class (?<name>\w+)")]
+    [GeneratedRegex(
+        @"\b(?<type>[A-Z]\w*|string|long|void)>?\?? (?!\k<type>\b)(?<name>[A-Z]\w+)\b"
+        + @"|^    (?<name>[A-Z]\w+),$"
+        + @"|^    private sealed class (?<name>\w+)")]
     private static partial Regex Member();
 
     [GeneratedRegex("\"[^\"{]*\"")]

@@ -94,7 +94,9 @@ public sealed class LaterAkkaSpec
             await Eventually.Holds(() => Warnings.Lines.Contains(Warnings.Last), () => "The last line isn't logged.");
             string[] lines = [.. Warnings.Lines.Where(line => line.Contains("doesn't work with", StringComparison.Ordinal))];
             var problems = UdpTransport.Get(system).Core.Problems().Where(problem => problem.Kind == NodeProblemKind.FeatureOff);
-            Assert.Equal(lines.Order().Select(line => Problem.Warning(NodeProblemKind.FeatureOff, line)), problems.OrderBy(problem => problem.Text));
+            Assert.Equal(
+                lines.Order().Select(line => Problem.Warning(NodeProblemKind.FeatureOff, line)),
+                problems.OrderBy(problem => problem.Text));
             return lines;
         }
         finally

@@ -32,14 +32,16 @@ public sealed partial class LayersSpec
     [InlineData("Sending", "MessageSender", "WayChooser ShardOrder SerializerOrder MessageEncoder LaneOrder PeerQueues")]
     [InlineData("Receiving", "MessageReceiver", "LaneQueue InboundLane HeaderReader Delivery")]
     public void One_file_shows_the_stages_of_a_direction(string folder, string first, string stages) =>
-        Assert.Subset(_usedFiles.Value[$"{folder}/{first}.cs"], stages.Split(' ').Select(name => $"{folder}/{name}.cs").ToHashSet());
+        Assert.Subset(
+            _usedFiles.Value[$"{folder}/{first}.cs"], stages.Split(' ').Select(name => $"{folder}/{name}.cs").ToHashSet());
 
     [Theory]
     [InlineData("LaneQueue", "InboundLane HeaderReader ReadAhead Delivery")]
     [InlineData("HeaderReader", "LaneQueue InboundLane ReadAhead Delivery")]
     [InlineData("Delivery", "LaneQueue InboundLane HeaderReader")]
     public void Only_the_lane_knows_the_other_stages_of_receiving(string stage, string others) =>
-        Assert.Empty(_usedFiles.Value[$"Receiving/{stage}.cs"].Intersect(others.Split(' ').Select(name => $"Receiving/{name}.cs")));
+        Assert.Empty(
+            _usedFiles.Value[$"Receiving/{stage}.cs"].Intersect(others.Split(' ').Select(name => $"Receiving/{name}.cs")));
 
     [Theory]
     [InlineData("ShardOrder", "MessageEncoder LaneOrder PeerQueues WayChooser")]

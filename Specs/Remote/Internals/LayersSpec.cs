@@ -41,7 +41,8 @@ public sealed partial class LayersSpec
 
     [Fact]
     public void No_folder_gets_the_object_that_has_all_parts() => Assert.All(
-        _folderOfType.Values.Except([Wiring]), folder => Assert.Empty(Uses(folder, [typeof(NodeWiring), typeof(TransportEntrance)])));
+        _folderOfType.Values.Except([Wiring]),
+        folder => Assert.Empty(Uses(folder, [typeof(NodeWiring), typeof(TransportEntrance)])));
 
     /// <summary>This also shows that the search finds uses.</summary>
     [Theory]

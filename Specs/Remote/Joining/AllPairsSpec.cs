@@ -19,8 +19,10 @@ public sealed class AllPairsSpec : SeedNodesSpec
     public async Task The_first_seed_node_joins_or_waits(bool dropsUdp, int roundTrip)
     {
         RemoteNode Node(string kind) => StartKind(kind, NewPath(dropsUdp, roundTrip).Settings + Timeout);
-        var clusters = await Task.WhenAll(_kinds.Append("DotNetty").Select(async kind => (Kind: kind, Node: await Found(Node(kind)))));
-        var pairs = (from cluster in clusters from kind in _kinds select (Kind: kind, Node: Node(kind), Cluster: cluster)).ToArray();
+        var clusters = await Task.WhenAll(
+            _kinds.Append("DotNetty").Select(async kind => (Kind: kind, Node: await Found(Node(kind)))));
+        var pairs =
+            (from cluster in clusters from kind in _kinds select (Kind: kind, Node: Node(kind), Cluster: cluster)).ToArray();
 
         await Task.WhenAll(pairs.Select(async pair =>
         {
@@ -28,7 +30,8 @@ public sealed class AllPairsSpec : SeedNodesSpec
             var (warnings, canJoin) = (JoinAsFirst(first, running), Fit(pair.Kind, pair.Cluster.Kind));
 
             await Eventually.Holds(
-                () => MembersOf(first) is [_, ..] || (!canJoin && warnings.Any(line => line.StartsWith(Waits, StringComparison.Ordinal))),
+                () => MembersOf(first) is [_, ..]
+                    || (!canJoin && warnings.Any(line => line.StartsWith(Waits, StringComparison.Ordinal))),
                 () => $"{name} has no result:\n{string.Join('\n', warnings)}");
 
             Assert.True(
@@ -39,5 +42,6 @@ public sealed class AllPairsSpec : SeedNodesSpec
 
     private static bool Fit(string first, string running) => first == running || (running == "DotNetty"
         ? first is "plain" or "accept" or "another cluster-id"
-        : _rounds.Contains(first) && _rounds.Contains(running) && Math.Abs(_rounds.IndexOf(first) - _rounds.IndexOf(running)) == 1);
+        : _rounds.Contains(first) && _rounds.Contains(running)
+            && Math.Abs(_rounds.IndexOf(first) - _rounds.IndexOf(running)) == 1);
 }

@@ -60,7 +60,8 @@ public sealed class ColdStartSpec : SeedNodesSpec
         await Task.WhenAll(cases.Select(one =>
         {
             var warnings = JoinAsFirst(one.First, one.Other);
-            return Eventually.Holds(() => MembersOf(one.First) is [_, ..], () => $"{one.Name} still waits:\n{string.Join('\n', warnings)}");
+            return Eventually.Holds(
+                () => MembersOf(one.First) is [_, ..], () => $"{one.Name} still waits:\n{string.Join('\n', warnings)}");
         }));
     }
 
@@ -97,7 +98,8 @@ public sealed class ColdStartSpec : SeedNodesSpec
         var warnings = JoinAsFirst(first, other);
 
         await Eventually.Holds(
-            () => warnings.Any(line => line.Contains($"{other}. Its TCP port has accepted connections", StringComparison.Ordinal)),
+            () =>
+                warnings.Any(line => line.Contains($"{other}. Its TCP port has accepted connections", StringComparison.Ordinal)),
             () => string.Join('\n', warnings));
     }
 
@@ -134,7 +136,8 @@ public sealed class ColdStartSpec : SeedNodesSpec
         await Found(seed);
 
         // Like the heartbeats for the last process at this address.
-        using var heartbeats = new Timer(_ => seed.System.ActorSelection(new RootActorPath(first.Address) / "user").Tell(0), null, 0, 500);
+        using var heartbeats = new Timer(
+            _ => seed.System.ActorSelection(new RootActorPath(first.Address) / "user").Tell(0), null, 0, 500);
 
         await IsHeldBack(first, seed.Address, "has dialed this node", "is connected to this node");
     }

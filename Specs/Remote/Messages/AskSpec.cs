@@ -62,7 +62,8 @@ public sealed class AskSpec : NodesSpec
         Assert.True(peer.Connect());
         var dropped = node.Subscribe(typeof(MessageDropped));
         TestProbe first = node.Probe("first"), second = node.Probe("second");
-        peer.SendRecord(Records.Message(WireRecordKind.Message, first.Ref.Path.ToStringWithAddress(node.Address), null, Records.Bytes, [1], number: 1));
+        peer.SendRecord(Records.Message(
+            WireRecordKind.Message, first.Ref.Path.ToStringWithAddress(node.Address), null, Records.Bytes, [1], number: 1));
         peer.SendRecord(Records.Beside(number: 1, "second", [2]));
         peer.SendRecord(Records.Beside(number: 2, "second", [3]));
 

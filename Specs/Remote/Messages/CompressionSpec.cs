@@ -38,7 +38,8 @@ public sealed class CompressionSpec : NodesSpec
     [Fact]
     public async Task A_message_above_the_receivers_limit_becomes_a_dead_letter_even_if_it_shrinks()
     {
-        RemoteNode a = Start("a", Remoting.Udp, Lz4), b = Start("b", Remoting.Udp, Lz4 + "\nactor-udp.maximum-message-size = 1 MiB");
+        RemoteNode a = Start("a", Remoting.Udp, Lz4),
+            b = Start("b", Remoting.Udp, Lz4 + "\nactor-udp.maximum-message-size = 1 MiB");
         b.Echo("echo");
         TestProbe probe = a.Probe(), deadLetters = a.Subscribe(typeof(DeadLetter));
         var echo = a.Provider.ResolveActorRef($"{b.Address}/user/echo");

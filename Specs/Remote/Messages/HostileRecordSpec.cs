@@ -51,7 +51,8 @@ public sealed class HostileRecordSpec : IAsyncLifetime
     public async Task A_message_with_too_many_messages_inside_each_other_is_dropped(int levels, int length)
     {
         var probe = _node.Probe("probe");
-        _peer.SendRecord(Records.Message(WireRecordKind.Message, PathOf(probe), null, Selection, Records.NestedSelections(levels, new byte[length])));
+        _peer.SendRecord(Records.Message(
+            WireRecordKind.Message, PathOf(probe), null, Selection, Records.NestedSelections(levels, new byte[length])));
 
         Assert.Equal(MessageDropReason.UnknownType, (await _dropped.ExpectMsgAsync<MessageDropped>(_timeout)).Reason);
     }
@@ -61,7 +62,8 @@ public sealed class HostileRecordSpec : IAsyncLifetime
     {
         var probe = _node.Probe("probe");
         var large = new byte[100_000];
-        _peer.SendRecord(Records.Message(WireRecordKind.Message, PathOf(probe), null, Selection, Records.NestedSelections(1, large)));
+        _peer.SendRecord(
+            Records.Message(WireRecordKind.Message, PathOf(probe), null, Selection, Records.NestedSelections(1, large)));
 
         Assert.Equal(large, await probe.ExpectMsgAsync<byte[]>(_timeout));
     }

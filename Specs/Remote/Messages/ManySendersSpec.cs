@@ -80,16 +80,19 @@ public sealed class ManySendersSpec : NodesSpec
     public void A_hundred_thousand_entities_leave_numbers_for_their_shards_and_for_other_actors()
     {
         var table = new NumberTable(new(capacity: 1, highWatermark: 1), epoch: 0, new(() => []));
-        EnvelopePart[] shards = [.. Enumerable.Range(0, 200).Select(shard => Part($"akka.tcp://shop@host:1/system/sharding/carts/{shard}/"))];
+        EnvelopePart[] shards =
+            [.. Enumerable.Range(0, 200).Select(shard => Part($"akka.tcp://shop@host:1/system/sharding/carts/{shard}/"))];
         EnvelopePart[] entities =
-            [.. Enumerable.Range(0, 100_000).Select(id => new EnvelopePart(shards[id % shards.Length], $"{id}#123456789", PartKind.Actor))];
+            [.. Enumerable.Range(0, 100_000).Select(id =>
+                new EnvelopePart(shards[id % shards.Length], $"{id}#123456789", PartKind.Actor))];
         var header = new byte[OutboundReference.MaximumKnownLength];
 
         foreach (var entity in entities)
             new OutboundReference(entity, table, allowsSiblings: true).OnSent();
 
         // An entity that has just won a number of its own is written in full once.
-        var lengths = Array.ConvertAll(entities, entity => OutboundReference.TryWriteKnown(entity, table, allowsSiblings: true, header));
+        var lengths = Array.ConvertAll(
+            entities, entity => OutboundReference.TryWriteKnown(entity, table, allowsSiblings: true, header));
         Assert.All(entities.Zip(lengths), one => Assert.InRange(one.Second, 0, 3 + one.First.Name.Length));
         Assert.InRange(lengths.Count(length => length == 0), 0, entities.Length / 50);
         Assert.All(shards, shard => Assert.True(shard.NumberIn(table)?.IsAnnounced));

@@ -42,7 +42,9 @@ internal sealed class ObservedSerializer(ExtendedActorSystem system) : Serialize
         return message;
     }
 
-    /// <summary>What a spec does while a node deserializes. Akka creates a serializer more than once, but this object only once.</summary>
+    /// <summary>
+    /// What a spec does while a node deserializes. Akka creates a serializer more than once, but this object only once.
+    /// </summary>
     public sealed class Observer : IExtension
     {
         /// <summary>Called with each message, on the thread that deserializes it.</summary>

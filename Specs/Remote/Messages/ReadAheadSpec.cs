@@ -51,7 +51,9 @@ public sealed class ReadAheadSpec : IAsyncLifetime
         Assert.Equal([1, 2, 3, 4, 5], _deserialized.Order());
         Assert.False(_probe.HasMessages);
 
-        _peer.SendRecord(Records.Message(WireRecordKind.MessageForLatch, PathOf(_probe), null, Records.Bytes, "open"u8, checkpoint: 1), OtherChannel);
+        _peer.SendRecord(
+            Records.Message(WireRecordKind.MessageForLatch, PathOf(_probe), null, Records.Bytes, "open"u8, checkpoint: 1),
+            OtherChannel);
 
         Assert.Equal("open"u8.ToArray(), await _probe.ExpectMsgAsync<byte[]>(_timeout));
         await Expect(6, 10);
@@ -70,7 +72,8 @@ public sealed class ReadAheadSpec : IAsyncLifetime
         };
 
         Send(1, 5);
-        _peer.SendRecord(Records.Message(WireRecordKind.MessageForLatch, PathOf(recipient), null, Records.Bytes, "open"u8, checkpoint: 1));
+        _peer.SendRecord(
+            Records.Message(WireRecordKind.MessageForLatch, PathOf(recipient), null, Records.Bytes, "open"u8, checkpoint: 1));
         Send(6, 10);
         _haveArrived.Set();
 
@@ -129,10 +132,14 @@ public sealed class ReadAheadSpec : IAsyncLifetime
     }
 
     private byte[] Slow(int number) =>
-        Records.Message(WireRecordKind.Message, PathOf(_probe), null, ObservedSerializer.Id, ObservedSerializer.Serialize(new Numbered("probe", number)));
+        Records.Message(
+            WireRecordKind.Message, PathOf(_probe), null, ObservedSerializer.Id,
+            ObservedSerializer.Serialize(new Numbered("probe", number)));
 
     private void Queue(byte[] record) =>
-        Assert.Equal(SendResult.Accepted, _peer.Connection.Send(new OutboundMessage { Lane = LaneIds.FirstOrdinary, Body = record }, out _));
+        Assert.Equal(
+            SendResult.Accepted,
+            _peer.Connection.Send(new OutboundMessage { Lane = LaneIds.FirstOrdinary, Body = record }, out _));
 
     private async Task Expect(int first, int last)
     {

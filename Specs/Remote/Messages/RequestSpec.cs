@@ -17,7 +17,8 @@ public sealed class RequestSpec
     {
         await using RemoteNode a = RemoteNode.Start("a"), b = RemoteNode.Start("b");
         var echoes = await Task.WhenAll(Enumerable.Range(0, 50).SelectMany(
-            number => new[] { a.Resolve(b, b.Echo($"echo{number}").Path.Name), b.Resolve(a, a.Echo($"echo{number}").Path.Name) }));
+            number =>
+                new[] { a.Resolve(b, b.Echo($"echo{number}").Path.Name), b.Resolve(a, a.Echo($"echo{number}").Path.Name) }));
 
         await Task.WhenAll(Enumerable.Range(0, 100).Select(caller => Task.Run(async () =>
         {
@@ -35,7 +36,8 @@ public sealed class RequestSpec
     {
         await using RemoteNode a = RemoteNode.Start("a"), b = RemoteNode.Start("b");
         var (echo, sender) = (await a.Resolve(b, b.Echo("echo").Path.Name), a.Probe());
-        object[] messages = [.. Enumerable.Range(0, 2_100).Select(size => size % 7 == 6 ? (object)size : new StringValue { Value = new('x', size) })];
+        object[] messages = [.. Enumerable.Range(0, 2_100).Select(size =>
+            size % 7 == 6 ? (object)size : new StringValue { Value = new('x', size) })];
 
         foreach (var message in messages)
             echo.Tell(message, sender);
@@ -168,7 +170,8 @@ public sealed class RequestSpec
         var request = a.System.DeadLetters.Ask<object>(self => caller = self, _timeout, new CancellationToken(canceled: true));
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => request);
-        await Eventually.Holds(() => !ReferenceEquals(caller, a.Provider.ResolveActorRef(caller.Path)), () => "The caller is still registered.");
+        await Eventually.Holds(
+            () => !ReferenceEquals(caller, a.Provider.ResolveActorRef(caller.Path)), () => "The caller is still registered.");
     }
 
     [Fact]
@@ -186,7 +189,8 @@ public sealed class RequestSpec
     private static async Task<List<WeakReference>> AskInVain(IActorRef silent)
     {
         List<WeakReference> callers = [];
-        Task[] requests = [.. Enumerable.Range(0, 1_000).Select(_ => silent.Ask<object>(RequestOf, TimeSpan.FromMilliseconds(100), default))];
+        Task[] requests =
+            [.. Enumerable.Range(0, 1_000).Select(_ => silent.Ask<object>(RequestOf, TimeSpan.FromMilliseconds(100), default))];
         foreach (var request in requests)
             await Assert.ThrowsAsync<AskTimeoutException>(() => request);
         return callers;
@@ -227,6 +231,7 @@ public sealed class RequestSpec
 
         public override byte[] ToBinary(object obj) => System.Text.Encoding.UTF8.GetBytes($"{((StringValue)obj).Value}!");
 
-        public override object FromBinary(byte[] bytes, Type type) => new StringValue { Value = System.Text.Encoding.UTF8.GetString(bytes) };
+        public override object FromBinary(byte[] bytes, Type type) =>
+            new StringValue { Value = System.Text.Encoding.UTF8.GetString(bytes) };
     }
 }

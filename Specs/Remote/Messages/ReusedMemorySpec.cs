@@ -31,7 +31,8 @@ public sealed class ReusedMemorySpec
     [InlineData(1, false, true)]
     [InlineData(1, true, false)]
     [InlineData(Records.Bytes, false, false)]
-    public async Task A_payload_only_gets_rented_memory_if_it_can_be_read_from_there(byte serializer, bool isTraced, bool isRented)
+    public async Task A_payload_only_gets_rented_memory_if_it_can_be_read_from_there(
+        byte serializer, bool isTraced, bool isRented)
     {
         await using var node = RemoteNode.Start("node");
         var line = new Line("text", 1, 1);
@@ -43,7 +44,8 @@ public sealed class ReusedMemorySpec
         byte[] trace = isTraced ? [(byte)WireRecordKind.Traced, 1, 0, 0] : [];
         byte[] header = [.. trace, (byte)WireRecordKind.Message, 2, 0, 4];
         Assert.False(HeaderReader.Separate(first, headers).MayBeRented);
-        headers.PartsOf(InboundWireRecord.Read(first))!.Value.Type.Deserialize(node.System, new DirectProtobuf(node.System), payload);
+        headers.PartsOf(InboundWireRecord.Read(first))!.Value.Type.Deserialize(
+            node.System, new DirectProtobuf(node.System), payload);
 
         Assert.Equal(new(header.Length, isRented), HeaderReader.Separate([.. header, .. payload], headers));
     }

@@ -55,7 +55,8 @@ public sealed class ShardRegionSpec : IAsyncLifetime
         var before = counters.MessagesDelivered;
         for (var i = 0; i < Entities * Messages; i++)
             region.Tell(new Numbered($"entity-{i % Entities}", i / Entities));
-        await Eventually.Holds(() => counters.MessagesDelivered - before >= Entities * Messages, () => "The messages haven't arrived.");
+        await Eventually.Holds(
+            () => counters.MessagesDelivered - before >= Entities * Messages, () => "The messages haven't arrived.");
         haveArrived.Set();
 
         for (var i = 0; i < Entities; i++)
@@ -91,7 +92,9 @@ public sealed class ShardRegionSpec : IAsyncLifetime
         }
     }
 
-    /// <summary>A fact that needs two threads that run at the same time. With one core, a node doesn't deserialize in parallel.</summary>
+    /// <summary>
+    /// A fact that needs two threads that run at the same time. With one core, a node doesn't deserialize in parallel.
+    /// </summary>
     private sealed class SeveralCoresFactAttribute : FactAttribute
     {
         public SeveralCoresFactAttribute() => Skip = Environment.ProcessorCount > 1 ? null : "this machine has one core";

@@ -88,7 +88,8 @@ public sealed class SlowConstructorSpec : IAsyncLifetime
         await node.Reaches(_c);
         await _c.DisposeAsync();
 
-        // Until the node has noticed the end, messages enter the connection. Those are reported as unconfirmed, not as dead letters.
+        // Until the node has noticed the end, messages enter the connection.
+        // Those are reported as unconfirmed, not as dead letters.
         await node.HasPath(_c.Address, RemotePath.None);
         foreach (var gone in (Address[])[_c.Address, _a.Address.WithPort(closed.Next())])
         {
@@ -100,7 +101,8 @@ public sealed class SlowConstructorSpec : IAsyncLifetime
     }
 
     /// <summary>Records each call, with its stack if it is on the thread of a transport.</summary>
-    public sealed class Executors(Config config, IDispatcherPrerequisites prerequisites) : ExecutorServiceConfigurator(config, prerequisites)
+    public sealed class Executors(Config config, IDispatcherPrerequisites prerequisites)
+        : ExecutorServiceConfigurator(config, prerequisites)
     {
         public static ConcurrentQueue<string> Stacks { get; } = new();
 

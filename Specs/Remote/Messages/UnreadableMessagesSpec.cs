@@ -47,14 +47,18 @@ public sealed class UnreadableMessagesSpec : NodesSpec
             shop.Tell(new Order(1));
         shop.Tell(new Refund(1));
 
-        Assert.Contains("can't read Order", (await log.ExpectMsgAsync<Warning>(_timeout)).Message.ToString(), StringComparison.Ordinal);
-        Assert.Contains("can't read Refund", (await log.ExpectMsgAsync<Warning>(_timeout)).Message.ToString(), StringComparison.Ordinal);
+        Assert.Contains(
+            "can't read Order", (await log.ExpectMsgAsync<Warning>(_timeout)).Message.ToString(), StringComparison.Ordinal);
+        Assert.Contains(
+            "can't read Refund", (await log.ExpectMsgAsync<Warning>(_timeout)).Message.ToString(), StringComparison.Ordinal);
     }
 
     private static async Task Names(TestProbe log, string text) =>
-        await log.FishForMessageAsync(line => line is LogEvent { } happened && happened.ToString().Contains(text, StringComparison.Ordinal), _timeout);
+        await log.FishForMessageAsync(
+            line => line is LogEvent { } happened && happened.ToString().Contains(text, StringComparison.Ordinal), _timeout);
 
-    private static int Read(int id, string type) => id == 0 ? throw new InvalidOperationException($"this node can't read {type}") : id;
+    private static int Read(int id, string type) =>
+        id == 0 ? throw new InvalidOperationException($"this node can't read {type}") : id;
 
     // Only the constructor's parameter is in the JSON text, so deserialization fails.
     private sealed class Order(int id)

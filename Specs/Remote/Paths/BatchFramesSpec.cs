@@ -56,7 +56,8 @@ public sealed class BatchFramesSpec : TwoPathsSpec
     {
         using var stranger = new MemoryStream("GET /health HTTP/1.1"u8.ToArray());
 
-        var greeting = await TcpGreeting.ReadAsync(stranger, new("a", 1), tls: null, new(32_000, IsBigEndian: false), core: null, default);
+        var greeting = await TcpGreeting.ReadAsync(
+            stranger, new("a", 1), tls: null, new(32_000, IsBigEndian: false), core: null, default);
 
         Assert.Equal(default, greeting);
     }
@@ -85,7 +86,8 @@ public sealed class BatchFramesSpec : TwoPathsSpec
 
         broken.Disassociate("the spec breaks it", a.System.Log);
 
-        await Eventually.Holds(() => ConnectionOf(a, b) is { } next && !ReferenceEquals(next, broken), () => "There is no new connection.");
+        await Eventually.Holds(
+            () => ConnectionOf(a, b) is { } next && !ReferenceEquals(next, broken), () => "There is no new connection.");
         await Task.WhenAll(messages.Select(flow => flow.Stop()));
     }
 
@@ -128,8 +130,13 @@ public sealed class BatchFramesSpec : TwoPathsSpec
         var noise = new byte[3_000];
         new Random(1).NextBytes(noise);
 
-        foreach (var (length, segment) in ((int, int)[])[(0, 0), (5, 0), (1, 1), (3_000, 1), (3_000, 100), (3_000, ushort.MaxValue)])
+        foreach (var (length, segment) in ((int, int)[])
+        [
+            (0, 0), (5, 0), (1, 1), (3_000, 1), (3_000, 100), (3_000, ushort.MaxValue),
+        ])
+        {
             Assert.True(connection.TryWrite(noise.AsSpan(0, length), segment));
+        }
 
         await EchoesLargeMessage(a, b);
     }
@@ -144,7 +151,8 @@ public sealed class BatchFramesSpec : TwoPathsSpec
     {
         var handler = new Lengths();
 
-        BatchFrames.Read(BatchFrames.Of(new byte[length], segment).Memory, handler, new SocketAddress(AddressFamily.InterNetwork));
+        BatchFrames.Read(
+            BatchFrames.Of(new byte[length], segment).Memory, handler, new SocketAddress(AddressFamily.InterNetwork));
 
         Assert.Equal(expected, string.Join(' ', handler.All));
     }
@@ -189,7 +197,8 @@ public sealed class BatchFramesSpec : TwoPathsSpec
         Assert.Equal([2], accepted.Written);
     }
 
-    private static IBatchConnection? ConnectionOf(RemoteNode from, RemoteNode to) => NodeWiring.Of(from.System)!.Links.Socket.Connections.Find(to.Address);
+    private static IBatchConnection? ConnectionOf(RemoteNode from, RemoteNode to) =>
+        NodeWiring.Of(from.System)!.Links.Socket.Connections.Find(to.Address);
 
     private static async Task EchoesLargeMessage(RemoteNode from, RemoteNode to)
     {
@@ -197,7 +206,8 @@ public sealed class BatchFramesSpec : TwoPathsSpec
         var large = new byte[300_000];
         new Random(2).NextBytes(large);
 
-        var returned = await from.Provider.ResolveActorRef($"{to.Address}/user/echo").Ask<byte[]>(large, TimeSpan.FromSeconds(60));
+        var returned = await from.Provider.ResolveActorRef($"{to.Address}/user/echo")
+            .Ask<byte[]>(large, TimeSpan.FromSeconds(60));
 
         Assert.True(large.AsSpan().SequenceEqual(returned));
     }
@@ -221,7 +231,8 @@ public sealed class BatchFramesSpec : TwoPathsSpec
     {
         public List<int> All { get; } = [];
 
-        public void OnDatagram(ReadOnlySpan<byte> datagram, SocketAddress source, ReceiveBuffer? memory) => All.Add(datagram.Length);
+        public void OnDatagram(ReadOnlySpan<byte> datagram, SocketAddress source, ReceiveBuffer? memory) =>
+            All.Add(datagram.Length);
 
         public void OnBatchEnd()
         {

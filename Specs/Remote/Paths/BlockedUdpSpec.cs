@@ -23,7 +23,9 @@ public sealed class BlockedUdpSpec : TwoPathsSpec
         await Flow(messages);
         Array.ForEach(messages, m => m.Pace());
         await HavePath(a, b, RemotePath.Tcp);
-        Assert.Contains($"or the node is overloaded. Check that UDP port {b.Address.Port}", (await warnings.ExpectMsgAsync<Warning>(_timeout)).ToString());
+        Assert.Contains(
+            $"or the node is overloaded. Check that UDP port {b.Address.Port}",
+            (await warnings.ExpectMsgAsync<Warning>(_timeout)).ToString());
 
         Open(messages, firewallA, firewallB);
         await HavePath(a, b, RemotePath.Udp);

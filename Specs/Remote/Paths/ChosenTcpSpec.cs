@@ -135,7 +135,8 @@ public sealed class ChosenTcpSpec : TwoPathsSpec
     {
         var connections = NodeWiring.Of(sender)!.Links.Socket.Connections;
         var wanted = connections.Carried + (50 * Transfer.MessageSize);
-        await Eventually.Holds(() => connections.Carried > wanted && LinkOf(sender).HasChosenTcp, () => $"{LinkOf(sender).Rates}");
+        await Eventually.Holds(
+            () => connections.Carried > wanted && LinkOf(sender).HasChosenTcp, () => $"{LinkOf(sender).Rates}");
         await transfer.Flows();
     }
 

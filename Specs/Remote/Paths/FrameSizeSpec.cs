@@ -2,7 +2,9 @@ using ActorUdp.Remote;
 
 namespace ActorUdp.Specs.Remote.Paths;
 
-/// <summary>Akka's TCP transport closes a connection if a frame exceeds the receiver's limit, which the sender doesn't know.</summary>
+/// <summary>
+/// Akka's TCP transport closes a connection if a frame exceeds the receiver's limit, which the sender doesn't know.
+/// </summary>
 [Trait("Category", "Slow")]
 public sealed class FrameSizeSpec : NodesSpec
 {

@@ -13,12 +13,16 @@ public sealed class HiddenClientSpec : SecretsSpec
     [InlineData(Remoting.Udp, true, "tcp", RemotePath.Tcp)]
     [InlineData(Remoting.DotNetty, false, "auto", RemotePath.AkkaRemote)]
     [InlineData(Remoting.DotNetty, true, "auto", RemotePath.AkkaRemote)]
-    public async Task Answers_stored_senders_selections_and_death_watch_work(Remoting remoting, bool hasSecret, string path, RemotePath expected)
+    public async Task Answers_stored_senders_selections_and_death_watch_work(
+        Remoting remoting, bool hasSecret, string path, RemotePath expected)
     {
         using var silent = Ports.OccupyUdp(out var port);
-        var secret = !hasSecret ? "" : Write("both", Old) + (remoting == Remoting.DotNetty ? "actor-udp.tls.mode = accept\n" : "");
+        var secret = !hasSecret
+            ? ""
+            : Write("both", Old) + (remoting == Remoting.DotNetty ? "actor-udp.tls.mode = accept\n" : "");
         var server = Start("server", Remoting.Udp, secret);
-        var client = Start("client", remoting, $"{secret}actor-udp.path = {path}\nakka.remote.dot-netty.tcp.public-port = {port}");
+        var client = Start(
+            "client", remoting, $"{secret}actor-udp.path = {path}\nakka.remote.dot-netty.tcp.public-port = {port}");
         TestProbe desk = server.Probe(), inbox = client.Probe();
         server.Echo("echo");
 
@@ -66,7 +70,8 @@ public sealed class HiddenClientSpec : SecretsSpec
         var hidden = $"akka.remote.dot-netty.tcp.public-port = {port}";
 
         // The end of Akka's timeout must not be what makes the server ask again.
-        var server = Start("server", Remoting.Udp, "akka.remote { retry-gate-closed-for = 10 m, dot-netty.tcp.connection-timeout = 10 m }");
+        var server = Start(
+            "server", Remoting.Udp, "akka.remote { retry-gate-closed-for = 10 m, dot-netty.tcp.connection-timeout = 10 m }");
         server.Echo("echo");
         var first = await Start("client", Remoting.DotNetty, hidden).Resolve(server, "echo");
 

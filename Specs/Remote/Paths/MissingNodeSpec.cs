@@ -65,7 +65,8 @@ public sealed class MissingNodeSpec : TwoPathsSpec
 
         var restarted = Start("b", port: old.Address.Port!.Value);
 
-        Assert.Equal("hello", await restarted.Provider.ResolveActorRef($"{a.Address}/user/echo").Ask<string>("hello", _timeout / 2));
+        Assert.Equal(
+            "hello", await restarted.Provider.ResolveActorRef($"{a.Address}/user/echo").Ask<string>("hello", _timeout / 2));
     }
 
     [Fact]
@@ -85,6 +86,7 @@ public sealed class MissingNodeSpec : TwoPathsSpec
 
         await Eventually.Holds(() => peer.IsMissing, () => $"{NodeWiring.Of(a.System)!.Statuses.StatusOf(peer)}");
         Assert.Equal(RemotePath.None, NodeWiring.Of(a.System)!.Statuses.StatusOf(peer).Path);
-        await log.FishForMessageAsync(line => $"{line}".Contains("gives them up earlier if it watches an actor there", StringComparison.Ordinal), _timeout);
+        await log.FishForMessageAsync(
+            line => $"{line}".Contains("gives them up earlier if it watches an actor there", StringComparison.Ordinal), _timeout);
     }
 }

@@ -14,7 +14,8 @@ public sealed class ReplacedConnectionSpec : TwoPathsSpec
         RemoteNode a = Start("a"), b = Start("b");
         await a.Reaches(b);
         var (core, dropped) = (NodeWiring.Of(b.System)!.Local.Core, b.Subscribe(typeof(MessageDropped)));
-        var first = (InboundPeer)NodeWiring.Of(b.System)!.Flows.OriginOf(core.Inbound.Single(link => !link.Connection.Peer.IsOverFlow))!;
+        var first =
+            (InboundPeer)NodeWiring.Of(b.System)!.Flows.OriginOf(core.Inbound.Single(link => !link.Connection.Peer.IsOverFlow))!;
 
         // Without a channel, the handshake would refuse that name.
         await UdpTransport.Get(a.System).ConnectAsync(new PeerAddress("localhost", b.Address.Port!.Value)).WaitAsync(_timeout);
@@ -34,7 +35,8 @@ public sealed class ReplacedConnectionSpec : TwoPathsSpec
         var firewall = new Firewall();
         RemoteNode a = Start("a", Named, firewall: firewall), b = Start("b", Named);
         var inbox = b.Probe();
-        var (target, core) = (a.Provider.ResolveActorRef(inbox.Ref.Path.ToStringWithAddress(b.Address)), NodeWiring.Of(b.System)!.Local.Core);
+        var (target, core) =
+            (a.Provider.ResolveActorRef(inbox.Ref.Path.ToStringWithAddress(b.Address)), NodeWiring.Of(b.System)!.Local.Core);
         using SemaphoreSlim entered = new(0), released = new(0);
         ObservedSerializer.Observer.Of(b.System).Deserializing = message =>
         {
@@ -52,7 +54,8 @@ public sealed class ReplacedConnectionSpec : TwoPathsSpec
         await Eventually.Holds(() => link.IsRemoved, () => "The link hasn't ended.");
         target.Tell(new Numbered("e", 2));
         InboundPeer? Next() =>
-            core.Inbound.Where(next => next.Path.IsTcp).Select(NodeWiring.Of(core.Services.System)!.Flows.OriginOf).OfType<InboundPeer>().FirstOrDefault();
+            core.Inbound.Where(next => next.Path.IsTcp).Select(NodeWiring.Of(core.Services.System)!.Flows.OriginOf)
+                .OfType<InboundPeer>().FirstOrDefault();
         await Eventually.Holds(() => Next() is not null, () => "No message has arrived over TCP.");
         var waits = Next()!.MustWait(isControl: false);
         released.Release();

@@ -17,7 +17,8 @@ public sealed class TlsPathSpec : TwoPathsSpec
     public async Task The_TLS_settings_of_Akka_apply_to_both_paths(bool isUdpOpen, RemotePath path)
     {
         using var tls = new TlsSettings();
-        RemoteNode a = Start("a", tls.Text, firewall: isUdpOpen ? null : new Firewall { IsClosed = true }), b = Start("b", tls.Text);
+        RemoteNode a = Start("a", tls.Text, firewall: isUdpOpen ? null : new Firewall { IsClosed = true }),
+            b = Start("b", tls.Text);
 
         var messages = NumberedMessages.BothWays(a, b);
 
@@ -83,15 +84,20 @@ public sealed class TlsPathSpec : TwoPathsSpec
     {
         // It would end this node.
         using var tls = new TlsSettings();
-        var a = Start("a", GivesUpSoon + tls.Text + "\nactor-udp.tls.suppress-validation = off", firewall: new Firewall { IsClosed = true });
+        var a = Start(
+            "a",
+            GivesUpSoon + tls.Text + "\nactor-udp.tls.suppress-validation = off",
+            firewall: new Firewall { IsClosed = true });
         var b = Start("b", tls.Text);
         var warnings = a.Subscribe(typeof(Akka.Event.Warning));
         var associations = b.Subscribe(typeof(AssociationEvent));
 
         a.Provider.ResolveActorRef($"{b.Address}/user").Tell(new Identify(0));
 
-        await warnings.FishForMessageAsync<Akka.Event.Warning>(w => w.Message.ToString()!.Contains("The TLS handshake over TCP", StringComparison.Ordinal), _timeout);
-        await warnings.FishForMessageAsync<Akka.Event.Warning>(w => w.Message.ToString()!.Contains("isn't delivered", StringComparison.Ordinal), _timeout);
+        await warnings.FishForMessageAsync<Akka.Event.Warning>(
+            w => w.Message.ToString()!.Contains("The TLS handshake over TCP", StringComparison.Ordinal), _timeout);
+        await warnings.FishForMessageAsync<Akka.Event.Warning>(
+            w => w.Message.ToString()!.Contains("isn't delivered", StringComparison.Ordinal), _timeout);
         Assert.False(associations.HasMessages);
     }
 

@@ -2,7 +2,9 @@ using ActorUdp.Remote;
 
 namespace ActorUdp.Specs.Remote.Paths;
 
-/// <summary>A spec with nodes that have UDP and TCP. Such specs mostly wait, so they are in several classes, which run in parallel.</summary>
+/// <summary>
+/// A spec with nodes that have UDP and TCP. Such specs mostly wait, so they are in several classes, which run in parallel.
+/// </summary>
 public abstract class TwoPathsSpec : NodesSpec
 {
     // For specs that wait until messages are given up.

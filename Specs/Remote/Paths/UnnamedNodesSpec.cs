@@ -2,7 +2,9 @@ using ActorUdp.Remote;
 
 namespace ActorUdp.Specs.Remote.Paths;
 
-/// <summary>Nodes of one machine without a hostname. Their address is 0.0.0.0, which no datagram can be sent to on all systems.</summary>
+/// <summary>
+/// Nodes of one machine without a hostname. Their address is 0.0.0.0, which no datagram can be sent to on all systems.
+/// </summary>
 public sealed class UnnamedNodesSpec : NodesSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(30);
@@ -31,7 +33,10 @@ public sealed class UnnamedNodesSpec : NodesSpec
             if (remoting == Remoting.Udp)
             {
                 // The first messages may take TCP.
-                await Task.WhenAll(a.HasPath(b.Address, RemotePath.Udp), a.HasPath(c.Address, RemotePath.Udp), c.HasPath(a.Address, RemotePath.Udp));
+                await Task.WhenAll(
+                    a.HasPath(b.Address, RemotePath.Udp),
+                    a.HasPath(c.Address, RemotePath.Udp),
+                    c.HasPath(a.Address, RemotePath.Udp));
             }
         }
     }

@@ -38,7 +38,8 @@ public sealed class ComingAndGoingSpec
         var names = new Firewall { Names = _ => Task.FromResult<IPAddress[]>([IPAddress.Parse("127.0.0.2")]) };
         await using var server = RemoteNode.Start("server", remoting, firewall: remoting == Remoting.Udp ? names : null);
         server.Echo("echo");
-        await using var moved = RemoteNode.Start("moved", remoting, "akka.remote.dot-netty.tcp.public-hostname = moved.localhost");
+        await using var moved = RemoteNode.Start(
+            "moved", remoting, "akka.remote.dot-netty.tcp.public-hostname = moved.localhost");
 
         Assert.Equal(1, await moved.Provider.ResolveActorRef($"{server.Address}/user/echo").Ask<int>(1, _timeout));
     }
@@ -140,6 +141,9 @@ public sealed class ComingAndGoingSpec
         await using var node = RemoteNode.Start("node");
         var available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
-        Assert.InRange(NodeWiring.Of(node.System)!.Local.Services.Settings.OverflowQueue, Math.Min(available / 2, 64L << 30) - (1 << 20), Math.Max(available / 2, 256 << 20));
+        Assert.InRange(
+            NodeWiring.Of(node.System)!.Local.Services.Settings.OverflowQueue,
+            Math.Min(available / 2, 64L << 30) - (1 << 20),
+            Math.Max(available / 2, 256 << 20));
     }
 }

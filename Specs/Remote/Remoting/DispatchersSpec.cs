@@ -23,7 +23,8 @@ public sealed class DispatchersSpec : NodesSpec
     [InlineData("fork-join-executor", "actor.default actor.internal remote.default-remote", RemotePath.Udp)]
     [InlineData("task-executor", "actor.default actor.internal remote.default-remote", RemotePath.Udp)]
     [InlineData("thread-pool-executor", "actor.default actor.internal remote.default-remote", RemotePath.Tcp)]
-    public async Task Neither_actors_nor_mailboxes_run_on_the_transports_thread(string executor, string dispatchers, RemotePath path)
+    public async Task Neither_actors_nor_mailboxes_run_on_the_transports_thread(
+        string executor, string dispatchers, RemotePath path)
     {
         var settings = string.Concat(dispatchers.Split(' ').Select(name => $"akka.{name}-dispatcher.executor = {executor}\n"))
             + $"akka.actor.default-mailbox.mailbox-type = \"{typeof(ObservedMailbox).AssemblyQualifiedName}\"";
@@ -64,7 +65,8 @@ public sealed class DispatchersSpec : NodesSpec
     [Fact]
     public async Task A_long_job_for_a_channel_does_not_stop_the_connection_with_the_channel_executor()
     {
-        RemoteNode server = Start("server", Remoting.Udp, "jobs.executor = channel-executor"), client = Start("client", Remoting.Udp);
+        RemoteNode server = Start("server", Remoting.Udp, "jobs.executor = channel-executor"),
+            client = Start("client", Remoting.Udp);
         server.Echo("echo");
         using var job = new Job();
         Action<object> work = _ => job.Run();

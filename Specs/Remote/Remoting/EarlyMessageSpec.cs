@@ -2,7 +2,9 @@ using Akka.Actor.Setup;
 
 namespace ActorUdp.Specs.Remote;
 
-/// <summary>Akka's own remoting accepts messages before ActorUdp has started. Other nodes already send to one that restarts.</summary>
+/// <summary>
+/// Akka's own remoting accepts messages before ActorUdp has started. Other nodes already send to one that restarts.
+/// </summary>
 public sealed class EarlyMessageSpec : NodesSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
@@ -31,7 +33,8 @@ public sealed class EarlyMessageSpec : NodesSpec
         });
 
         var system = await Task.Factory.StartNew(
-            () => ActorSystem.Create("early", BootstrapSetup.Create().WithConfig(config).And(pause)), TaskCreationOptions.LongRunning);
+            () => ActorSystem.Create("early", BootstrapSetup.Create().WithConfig(config).And(pause)),
+            TaskCreationOptions.LongRunning);
         try
         {
             Assert.NotNull((await asker.ExpectMsgAsync<ActorIdentity>(_timeout)).Subject);
@@ -47,7 +50,9 @@ public sealed class EarlyMessageSpec : NodesSpec
         public Action<Address> Run => run;
     }
 
-    /// <summary>Loggers start before the remoting, so this one can subscribe in time. The starting thread publishes the event.</summary>
+    /// <summary>
+    /// Loggers start before the remoting, so this one can subscribe in time. The starting thread publishes the event.
+    /// </summary>
     private sealed class EarlyLogger : UntypedActor
     {
         protected override void OnReceive(object message)
@@ -56,7 +61,8 @@ public sealed class EarlyMessageSpec : NodesSpec
                 return;
             var system = (ExtendedActorSystem)Context.System;
             var run = system.Settings.Setup.Get<WhenListening>().Value.Run;
-            var subscriber = new Subscriber(system.Provider, listening => run(((RemotingListenEvent)listening).ListenAddresses[0]));
+            var subscriber = new Subscriber(
+                system.Provider, listening => run(((RemotingListenEvent)listening).ListenAddresses[0]));
             system.EventStream.Subscribe(subscriber, typeof(RemotingListenEvent));
             Sender.Tell(new LoggerInitialized());
         }

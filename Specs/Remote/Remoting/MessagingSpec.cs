@@ -81,7 +81,8 @@ public sealed class MessagingSpec : IAsyncLifetime
         {
             for (byte i = 0; i < 5; i++)
                 waiting.Tell(new[] { i }, probe);
-            var others = Enumerable.Range(0, 8).Select(i => _a.Provider.ResolveActorRef($"{node.Address}{node.Echo($"echo{i}").Path.ToStringWithoutAddress()}"));
+            var others = Enumerable.Range(0, 8).Select(i =>
+                _a.Provider.ResolveActorRef($"{node.Address}{node.Echo($"echo{i}").Path.ToStringWithoutAddress()}"));
             Assert.Equal("hi", await await Task.WhenAny([.. others.Select(other => other.Ask<string>("hi", _timeout))]));
             Assert.False(probe.HasMessages);
         }

@@ -66,7 +66,8 @@ public sealed class QuarantineSpec : NodesSpec
         foreach (var other in (RemoteNode[])[b, plain])
         {
             a.Provider.ResolveActorRef($"{other.Address}/user/shop").Tell(other.Address);
-            await deadLetters.FishForMessageAsync(letter => letter is DeadLetter { Message: Address to } && to == other.Address, _timeout);
+            await deadLetters.FishForMessageAsync(
+                letter => letter is DeadLetter { Message: Address to } && to == other.Address, _timeout);
         }
     }
 

@@ -4,7 +4,9 @@ using ActorUdp.Remote;
 
 namespace ActorUdp.Specs.Remote;
 
-/// <summary>Akka's checks whether messages and the arguments of actors can be serialized, which specs of applications turn on.</summary>
+/// <summary>
+/// Akka's checks whether messages and the arguments of actors can be serialized, which specs of applications turn on.
+/// </summary>
 public sealed class SerializationChecksSpec : NodesSpec
 {
     [Theory]
@@ -40,7 +42,8 @@ public sealed class SerializationChecksSpec : NodesSpec
             {
                 foreach (var question in remoting.Links.Questions.Keys)
                 {
-                    remoting.Local.Core.Supervisor.Tell(new ActorIdentity($"{question} {other}/system/actor-udp", ActorRefs.Nobody));
+                    remoting.Local.Core.Supervisor.Tell(
+                        new ActorIdentity($"{question} {other}/system/actor-udp", ActorRefs.Nobody));
                     remoting.Local.Core.Supervisor.Tell(new ActorIdentity($"{question} {other}/system", guardian));
                 }
                 Assert.NotEqual(true, remoting.Peers.Find(other)?.Snapshot.Link?.UsesTcp);

@@ -38,9 +38,13 @@ public sealed class SettingsValidatorSpec : IDisposable
     [InlineData("akka.remote.startup-timeout = soon", "akka.remote: ")]
     [InlineData("akka.actor.provider = \"ActorUdp.Remote.Cluster, ActorUdp.Remote\"", "ActorUdp.Remote: there is no such type")]
     [InlineData("actor-udp.ordinary-lanes = many", "actor-udp.ordinary-lanes = many")]
-    [InlineData("akka.actor.provider = \"ActorUdp.Remote.UdpClusterActorRefProvider\"", "there is no such type. Set \"ActorUdp.Remote.UdpClusterActorRefProvider, ActorUdp.Remote\"")]
+    [InlineData(
+        "akka.actor.provider = \"ActorUdp.Remote.UdpClusterActorRefProvider\"",
+        "there is no such type. Set \"ActorUdp.Remote.UdpClusterActorRefProvider, ActorUdp.Remote\"")]
     [InlineData("akka.actor.provider = UdpRemoteActorRefProvider", "there is no such type")]
-    [InlineData("akka.remote.dot-netty.tcp.hostname = \"10.0.0.7:9000\"", "akka.remote.dot-netty.tcp.hostname = \"10.0.0.7:9000\": must be a host name")]
+    [InlineData(
+        "akka.remote.dot-netty.tcp.hostname = \"10.0.0.7:9000\"",
+        "akka.remote.dot-netty.tcp.hostname = \"10.0.0.7:9000\": must be a host name")]
     [InlineData("akka.remote.dot-netty.tcp.hostname = “10.0.0.7”", "line 4: “ (U+201C) is no quotation mark")]
     [InlineData("akka.actor-udp.node-name = a", "akka.actor-udp: is ignored")]
     public void What_prevents_the_start_is_an_error(string settings, string message)
@@ -66,7 +70,8 @@ public sealed class SettingsValidatorSpec : IDisposable
         Assert.Equal((ProblemSeverity.Warning, ProblemKind.Unverified), (problem.Severity, problem.Kind));
         Assert.Contains("unless the program calls WithActorUdp()", problem.Message, StringComparison.Ordinal);
 
-        Assert.Equal("akka.remote.quarantine-after-silence", Check($"{provider}\nakka.remote.quarantine-after-silence = 2 d")[0].Key);
+        Assert.Equal(
+            "akka.remote.quarantine-after-silence", Check($"{provider}\nakka.remote.quarantine-after-silence = 2 d")[0].Key);
     }
 
     [Theory]
@@ -96,7 +101,8 @@ public sealed class SettingsValidatorSpec : IDisposable
 
     [Fact]
     public void Without_a_provider_Akka_Hosting_is_assumed() =>
-        Assert.Equal("akka.remote.quarantine-after-silence", Assert.Single(Check("akka.remote.quarantine-after-silence = 2 d")).Key);
+        Assert.Equal(
+            "akka.remote.quarantine-after-silence", Assert.Single(Check("akka.remote.quarantine-after-silence = 2 d")).Key);
 
     [Theory]
     [InlineData("akka.cluster.seed-nodes = [\"akka.ssl.tcp://shop@b:1\"]")]

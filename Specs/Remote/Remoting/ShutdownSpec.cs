@@ -167,9 +167,11 @@ public sealed class ShutdownSpec
         await Eventually.Holds(() => Volatile.Read(ref isSent), () => "The message isn't sent.");
         await b.DisposeAsync();
 
-        // The line in the log would precede it. On a busy machine, there is another one before: that the node has stopped answering.
+        // The line in the log would precede it. On a busy machine, there is another one before: that the node has stopped
+        // answering.
         var first = await events.FishForMessageAsync(
-            happened => happened is MessagesUndelivered || $"{happened}".Contains("may be lost", StringComparison.Ordinal), _timeout);
+            happened => happened is MessagesUndelivered || $"{happened}".Contains("may be lost", StringComparison.Ordinal),
+            _timeout);
         Assert.Equal(UndeliveredReason.ClosedByPeer, Assert.IsType<MessagesUndelivered>(first).Reason);
     }
 

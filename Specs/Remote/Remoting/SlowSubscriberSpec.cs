@@ -67,7 +67,10 @@ public sealed class SlowSubscriberSpec : NodesSpec
         using (Block(a))
         {
             for (var i = 0; i < Events; i++)
-                core.Services.Publish(new MessagesUndelivered(core.Identity.Address, Count: 2, Bytes: 0, UndeliveredReason.GaveUp));
+            {
+                core.Services.Publish(
+                    new MessagesUndelivered(core.Identity.Address, Count: 2, Bytes: 0, UndeliveredReason.GaveUp));
+            }
         }
 
         var warning = await warnings.FishForMessageAsync<Warning>(

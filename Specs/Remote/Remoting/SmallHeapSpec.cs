@@ -35,7 +35,8 @@ public sealed class SmallHeapSpec
     {
         const int Messages = 50_000;
         var firewall = new Firewall { IsClosed = true };
-        await using RemoteNode a = RemoteNode.Start("a", settings: UdpOnly, firewall: firewall), b = RemoteNode.Start("b", settings: UdpOnly);
+        await using RemoteNode a = RemoteNode.Start("a", settings: UdpOnly, firewall: firewall),
+            b = RemoteNode.Start("b", settings: UdpOnly);
         b.Probe("target");
         var target = (UdpActorRef)a.Provider.ResolveActorRef($"{b.Address}/system/target");
         for (var i = 0; i < Messages; i++)
@@ -52,7 +53,8 @@ public sealed class SmallHeapSpec
     public async Task Waiting_messages_count_their_bytes_and_the_rest_become_dead_letters()
     {
         const string Small = $"{UdpOnly}\nactor-udp.send-queue.overflow = 1 MiB\nakka.remote.flush-wait-on-shutdown = 100 ms";
-        await using RemoteNode a = RemoteNode.Start("a", settings: Small, firewall: new Firewall { IsClosed = true }), b = RemoteNode.Start("b", settings: UdpOnly);
+        await using RemoteNode a = RemoteNode.Start("a", settings: Small, firewall: new Firewall { IsClosed = true }),
+            b = RemoteNode.Start("b", settings: UdpOnly);
         var deadLetters = a.Subscribe(typeof(DeadLetter));
         var target = a.Provider.ResolveActorRef($"{b.Address}/user");
 

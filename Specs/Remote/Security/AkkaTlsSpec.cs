@@ -156,13 +156,15 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
             "code checks host" => ("", new(good, true, true, true)),
             "code misnamed" => ("", new(certificates.Misnamed, true)),
             "code without mutual" => ("", new(good, true, false)),
-            "code validates" => ("", new(good, true, true, CertificateValidation.PinnedCertificate(certificates.Misnamed.Thumbprint))),
+            "code validates" =>
+                ("", new(good, true, true, CertificateValidation.PinnedCertificate(certificates.Misnamed.Thumbprint))),
             "code pins" => ("", new(good, false, true, CertificateValidation.PinnedCertificate(good.Thumbprint))),
             "code strict" => ("", new(good, false)),
             "code strict without mutual" => ("", new(good, false, false)),
             "code for servers" => ("", new(certificates.ForServers, true)),
             "code expired" => ("", new(certificates.Expired, true)),
-            "code accepts dialed" => ("", new(good, false, true, (_, _, peer, _, _) => peer.StartsWith("ssl.tcp:", StringComparison.Ordinal))),
+            "code accepts dialed" =>
+                ("", new(good, false, true, (_, _, peer, _, _) => peer.StartsWith("ssl.tcp:", StringComparison.Ordinal))),
             "trusting" => ("", new(good, false, true, Trusts)),
             "trusting for servers" => ("", new(certificates.ForServers, false, true, Trusts)),
             "trusting for servers without mutual" => ("", new(certificates.ForServers, false, false, Trusts)),
@@ -190,19 +192,31 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
             "nothing" => ("", null),
             "PEM file" => (File("good/tls.crt"), null),
             "folder for servers" => (File("servers") + "suppress-validation = on", null),
-            "thumbprint" => ($"certificate {{ use-thumprint-over-file = on, thumbprint = {certificates.Stored.Thumbprint}, store-name = My }}\nsuppress-validation = on", null),
-            "misspelt thumbprint" => ($"certificate {{ use-thumprint-over-file = on, thumpbrint = {certificates.Stored.Thumbprint}, store-name = My }}\nsuppress-validation = on", null),
-            "common name" => ($"certificate.common-name = {certificates.Stored.GetNameInfo(X509NameType.SimpleName, false)}\nsuppress-validation = on", null),
+            "thumbprint" => (
+                $"certificate {{ use-thumprint-over-file = on, thumbprint = {certificates.Stored.Thumbprint}, "
+                    + "store-name = My }\nsuppress-validation = on",
+                null),
+            "misspelt thumbprint" => (
+                $"certificate {{ use-thumprint-over-file = on, thumpbrint = {certificates.Stored.Thumbprint}, "
+                    + "store-name = My }\nsuppress-validation = on",
+                null),
+            "common name" => (
+                $"certificate.common-name = {certificates.Stored.GetNameInfo(X509NameType.SimpleName, false)}\n"
+                    + "suppress-validation = on",
+                null),
             _ => throw new ArgumentException(name),
         };
     }
 
-    private bool Trusts(X509Certificate2? certificate, X509Chain? chain, string peer, SslPolicyErrors errors, ILoggingAdapter log) =>
+    private bool Trusts(
+        X509Certificate2? certificate, X509Chain? chain, string peer, SslPolicyErrors errors, ILoggingAdapter log) =>
         certificates.Trusts(certificate, chain);
 
-    private static DotNettySslSetup FromSource(TlsCertificateSource source) => DotNettySslSetup.FromSource(source, true, true, false, null);
+    private static DotNettySslSetup FromSource(TlsCertificateSource source) =>
+        DotNettySslSetup.FromSource(source, true, true, false, null);
 
-    private string File(string name) => $"certificate {{ path = \"{certificates[name].Replace('\\', '/')}\", password = {Certificates.Password} }}\n";
+    private string File(string name) =>
+        $"certificate {{ path = \"{certificates[name].Replace('\\', '/')}\", password = {Certificates.Password} }}\n";
 
     private static async Task<string> Try(
         Remoting remoting, (string, DotNettySslSetup?) dialer, (string, DotNettySslSetup?) listener, string host = "127.0.0.1")
@@ -225,7 +239,8 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
     private static async Task<string> Ask(ActorSystem from, ActorSystem to)
     {
         var outcome = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        IActorRef[] observers = [.. new[] { from, to }.Select(system => system.ActorOf(Props.Create(() => new Observer(outcome))))];
+        IActorRef[] observers =
+            [.. new[] { from, to }.Select(system => system.ActorOf(Props.Create(() => new Observer(outcome))))];
         from.EventStream.Subscribe(observers[0], typeof(LogEvent));
         to.EventStream.Subscribe(observers[1], typeof(LogEvent));
         if (NodeWiring.Of(from) is null)
@@ -249,7 +264,8 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
     {
         private readonly List<ActorSystem> _systems = [];
 
-        public ActorSystem Start(Remoting remoting, string name, (string Ssl, DotNettySslSetup? Setup) tls, string host = "127.0.0.1")
+        public ActorSystem Start(
+            Remoting remoting, string name, (string Ssl, DotNettySslSetup? Setup) tls, string host = "127.0.0.1")
         {
             var config = ConfigurationFactory.ParseString($$"""
                 akka.loggers = []
@@ -263,7 +279,8 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
             return system;
         }
 
-        public async ValueTask DisposeAsync() => await Task.WhenAll(_systems.Select(system => system.Terminate())).WaitAsync(_timeout);
+        public async ValueTask DisposeAsync() =>
+            await Task.WhenAll(_systems.Select(system => system.Terminate())).WaitAsync(_timeout);
     }
 
     private sealed class Observer : ReceiveActor
@@ -277,6 +294,7 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
 
         // A handshake may take too long on a busy machine.
         private static bool IsRefusal(string line) =>
-            line.Contains("TLS handshake", StringComparison.Ordinal) && !line.Contains("didn't complete", StringComparison.Ordinal);
+            line.Contains("TLS handshake", StringComparison.Ordinal)
+            && !line.Contains("didn't complete", StringComparison.Ordinal);
     }
 }

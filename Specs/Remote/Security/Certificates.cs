@@ -75,8 +75,8 @@ public sealed class Certificates : IDisposable
     public string this[string name] => _folder[name];
 
     /// <summary>
-    /// Validates certificates as if the operating system trusted the authority, with the intermediate certificates that the peer has
-    /// sent.
+    /// Validates certificates as if the operating system trusted the authority, with the intermediate certificates that the peer
+    /// has sent.
     /// </summary>
     public bool Trusts(X509Certificate2? certificate, X509Chain? received)
     {
@@ -107,7 +107,8 @@ public sealed class Certificates : IDisposable
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=servers", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerAuthentication)], critical: false));
-        using var certificate = request.Create(_authority.Certificate, DateTimeOffset.UtcNow.AddMinutes(-5), DateTimeOffset.UtcNow.AddDays(1), [1]);
+        using var certificate = request.Create(
+            _authority.Certificate, DateTimeOffset.UtcNow.AddMinutes(-5), DateTimeOffset.UtcNow.AddDays(1), [1]);
         using var pair = certificate.CopyWithPrivateKey(key);
         return X509CertificateLoader.LoadPkcs12(pair.Export(X509ContentType.Pkcs12), null, X509KeyStorageFlags.Exportable);
     }

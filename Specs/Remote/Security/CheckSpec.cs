@@ -30,7 +30,8 @@ public sealed class CheckSpec(Certificates certificates) : IClassFixture<Certifi
         ConfigurationProblem[] problems = [.. NodeFile.CheckFile(file).Where(problem => problem.Kind == ProblemKind.Certificate)];
 
         Assert.Equal(reason is null ? 0 : 1, problems.Length);
-        Assert.All(problems, problem => Assert.StartsWith("akka.remote.dot-netty.tcp.ssl: certificate.path = ", $"{problem}", StringComparison.Ordinal));
+        Assert.All(problems, problem =>
+            Assert.StartsWith("akka.remote.dot-netty.tcp.ssl: certificate.path = ", $"{problem}", StringComparison.Ordinal));
         Assert.All(problems, problem => Assert.Contains(reason!, problem.Message, StringComparison.Ordinal));
     }
 }

@@ -41,7 +41,10 @@ public sealed class IgnoredTlsSpec : TlsNodesSpec
 
     [Theory]
     [InlineData("validator", "actor-udp.tls.peer-names = [a]", "TlsOptions.Validator alone decides")]
-    [InlineData("folder", "actor-udp.tls { peer-names = [a], require-mutual-authentication = off }", "require-mutual-authentication is off")]
+    [InlineData(
+        "folder",
+        "actor-udp.tls { peer-names = [a], require-mutual-authentication = off }",
+        "require-mutual-authentication is off")]
     [InlineData("names beside Akka's", "", "TlsOptions.PeerNames is set, but doesn't apply to the transport")]
     public void Names_that_would_keep_nobody_out_prevent_the_start(string way, string settings, string cause) =>
         Assert.Contains(

@@ -185,7 +185,9 @@ public sealed class ChangedSettingsSpec(DefaultFormatSpec.Shared shared) : IClas
     }
 
     private (NewtonSoftJsonSerializer Akkas, NewtonSoftJsonSerializer Ours) Create() =>
-        (new(System), new AkkaJsonSerializer(System, NewtonSoftJsonSerializerSettings.Default, usesBeforeCompiling: 0, compilesAtOnce: true));
+        (new(System),
+            new AkkaJsonSerializer(
+                System, NewtonSoftJsonSerializerSettings.Default, usesBeforeCompiling: 0, compilesAtOnce: true));
 
     public sealed record Plan(
         string Text, DayOfWeek Day, DateTime At, double Ratio, List<Line> Lines, Dictionary<string, object> Table,

@@ -6,8 +6,9 @@ using Newtonsoft.Json;
 namespace ActorUdp.Specs.Remote.Json;
 
 /// <summary>
-/// Akka's default serializer and the one that replaces it write the same bytes, read the same objects, and call the application's code in the same way.
-/// <c>ACTORUDP_JSON_OBJECTS</c> is the number of messages that each spec compares, and <c>ACTORUDP_JSON_SEED</c> the first of them.
+/// Akka's default serializer and the one that replaces it write the same bytes, read the same objects, and call the application's
+/// code in the same way. <c>ACTORUDP_JSON_OBJECTS</c> is the number of messages that each spec compares, and
+/// <c>ACTORUDP_JSON_SEED</c> the first of them.
 /// </summary>
 public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassFixture<DefaultFormatSpec.Shared>
 {
@@ -75,7 +76,8 @@ public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassF
     [Trait("Runs", "Audit")]
     public void Newtonsofts_settings_have_the_same_effect()
     {
-        using var serializers = new SerializerPair(setup: NewtonSoftJsonSerializerSetup.Create(settings => settings.DateFormatString = "yyyy"));
+        using var serializers = new SerializerPair(
+            setup: NewtonSoftJsonSerializerSetup.Create(settings => settings.DateFormatString = "yyyy"));
         Check(_objects / 10, serializers.CompareBytes);
     }
 
@@ -83,7 +85,8 @@ public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassF
     public void An_object_in_the_place_of_a_number_is_an_error()
     {
         using var serializers = new SerializerPair();
-        var bytes = Encoding.UTF8.GetBytes("""{"$id":"1","$type":"ActorUdp.Specs.Remote.Json.Line, ActorUdp.Specs.Remote","Count":{}}""");
+        var bytes = Encoding.UTF8.GetBytes(
+            """{"$id":"1","$type":"ActorUdp.Specs.Remote.Json.Line, ActorUdp.Specs.Remote","Count":{}}""");
 
         // Akka's serializer ends the process with a stack overflow.
         Assert.Throws<JsonSerializationException>(() => serializers.Ours.FromBinary(bytes, null!));
@@ -95,12 +98,18 @@ public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassF
         using var serializers = new SerializerPair(usesBeforeCompiling: 5);
         var bytes = Encoding.UTF8.GetBytes("""{"$type":"ActorUdp.Specs.Remote.Json.Retry, ActorUdp.Specs.Remote","Name":"a"}""");
 
-        Assert.All(Enumerable.Range(0, 20), _ => Assert.Equal(new Retry { Limit = 3, Name = "a" }, serializers.Ours.FromBinary(bytes, null!)));
+        Assert.All(
+            Enumerable.Range(0, 20),
+            _ => Assert.Equal(new Retry { Limit = 3, Name = "a" }, serializers.Ours.FromBinary(bytes, null!)));
     }
 
     [Theory]
-    [InlineData("""{"$id":"1","$type":"ActorUdp.Specs.Remote.Json.Line, ActorUdp.Specs.Remote","New":{"$id":"2","a":[1,"x"]},"Article":"a","Other":5,"Price":2.5}""")]
-    [InlineData("""{"$id":"1","$type":"ActorUdp.Specs.Remote.Json.Line, ActorUdp.Specs.Remote, Version=9.9.9.9","Price":2.5,"article":"a"}""")]
+    [InlineData("""
+        {"$id":"1","$type":"ActorUdp.Specs.Remote.Json.Line, ActorUdp.Specs.Remote","New":{"$id":"2","a":[1,"x"]},"Article":"a","Other":5,"Price":2.5}
+        """)]
+    [InlineData("""
+        {"$id":"1","$type":"ActorUdp.Specs.Remote.Json.Line, ActorUdp.Specs.Remote, Version=9.9.9.9","Price":2.5,"article":"a"}
+        """)]
     public void Messages_of_other_versions_are_read(string json)
     {
         using var serializers = new SerializerPair();
@@ -144,7 +153,8 @@ public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassF
             holds(_seed + i);
     }
 
-    private static int? Setting(string name) => int.TryParse(Environment.GetEnvironmentVariable(name), out var value) ? value : null;
+    private static int? Setting(string name) =>
+        int.TryParse(Environment.GetEnvironmentVariable(name), out var value) ? value : null;
 
     /// <summary>Serializers with the default settings. Compiling code for all types takes longer than the comparisons.</summary>
     public sealed class Shared : IDisposable
@@ -157,9 +167,11 @@ public sealed class DefaultFormatSpec(DefaultFormatSpec.Shared shared) : IClassF
     /// <summary>A converter of an application.</summary>
     public sealed class LineConverter : JsonConverter<Line>
     {
-        public override void WriteJson(JsonWriter writer, Line? value, JsonSerializer serializer) => writer.WriteValue(value!.Article);
+        public override void WriteJson(JsonWriter writer, Line? value, JsonSerializer serializer) =>
+            writer.WriteValue(value!.Article);
 
-        public override Line ReadJson(JsonReader reader, Type objectType, Line? existingValue, bool hasExistingValue, JsonSerializer serializer) =>
+        public override Line ReadJson(
+            JsonReader reader, Type objectType, Line? existingValue, bool hasExistingValue, JsonSerializer serializer) =>
             new((string?)reader.Value, 1, 2);
     }
 }

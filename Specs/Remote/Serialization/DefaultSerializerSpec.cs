@@ -50,7 +50,8 @@ public sealed class DefaultSerializerSpec : NodesSpec
     [Fact]
     public void An_application_can_choose_the_default_serializer()
     {
-        var node = Start("a", Remoting.Udp, "akka.actor.serializers.json = \"Akka.Serialization.NewtonSoftJsonSerializer, Akka\"");
+        var node = Start(
+            "a", Remoting.Udp, "akka.actor.serializers.json = \"Akka.Serialization.NewtonSoftJsonSerializer, Akka\"");
 
         Assert.IsType<NewtonSoftJsonSerializer>(SerializerOf(node.System));
     }
@@ -83,7 +84,8 @@ public sealed class DefaultSerializerSpec : NodesSpec
     public async Task Nodes_with_both_serializers_understand_each_other()
     {
         var ours = Start("a", Remoting.Udp);
-        var akkas = Start("b", Remoting.Udp, "akka.actor.serializers.json = \"Akka.Serialization.NewtonSoftJsonSerializer, Akka\"");
+        var akkas = Start(
+            "b", Remoting.Udp, "akka.actor.serializers.json = \"Akka.Serialization.NewtonSoftJsonSerializer, Akka\"");
         var probe = ours.Probe();
         var sent = new Envelope(new Line("a", 1, 2.5), probe.Ref, null, null, null);
 

@@ -10,7 +10,8 @@ namespace ActorUdp.Specs.Remote.Json;
 public sealed class InnerMessagesSpec : IAsyncLifetime
 {
     private readonly ExtendedActorSystem _ours = Start("");
-    private readonly ExtendedActorSystem _akkas = Start("akka.actor.serializers.json = \"Akka.Serialization.NewtonSoftJsonSerializer, Akka\"");
+    private readonly ExtendedActorSystem _akkas =
+        Start("akka.actor.serializers.json = \"Akka.Serialization.NewtonSoftJsonSerializer, Akka\"");
 
     public static TheoryData<string> Containers => [.. Messages(new Line("a", 1, 2.5)).Keys];
 

@@ -11,50 +11,68 @@ using Newtonsoft.Json.Linq;
 namespace ActorUdp.Specs.Remote.Json;
 
 /// <summary>
-/// Creates random messages. All their fields have random values, whatever the constructors do. The same seed creates the same message.
+/// Creates random messages. All their fields have random values, whatever the constructors do.
+/// The same seed creates the same message.
 /// </summary>
 internal sealed class JsonGenerator
 {
-    private const BindingFlags Fields = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+    private const BindingFlags Fields =
+        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     private static readonly string[] _texts =
     [
-        "", " ", "x", "Ada Lovelace", "$id", "$type", "$ref", "2026-12-21T10:11:12Z", "2026-12-21T10:11:12.5+02:00", "/Date(1234)/", "I5", "null",
-        "\"quoted\" \\ and 'single' </script>", "\t\r\n\b\f\0\u001f\u007f\u0085\u2028\u2029", "äöü ß €", "😀 𝄞", "\ud83d", "\ude00 and \ud83d", "[1,2]", "{}",
+        "", " ", "x", "Ada Lovelace", "$id", "$type", "$ref", "2026-12-21T10:11:12Z",
+        "2026-12-21T10:11:12.5+02:00", "/Date(1234)/", "I5", "null",
+        "\"quoted\" \\ and 'single' </script>", "\t\r\n\b\f\0\u001f\u007f\u0085\u2028\u2029",
+        "äöü ß €", "😀 𝄞", "\ud83d", "\ude00 and \ud83d", "[1,2]", "{}",
         "12", "1.5", "true", "Green", new('a', 300), new('é', 3_000),
     ];
 
     private static readonly long[] _numbers =
-        [0, 1, -1, 9, 10, 255, -128, short.MaxValue, int.MinValue, int.MaxValue, uint.MaxValue, long.MinValue, long.MaxValue, 1_234_567_890_123];
+        [
+            0, 1, -1, 9, 10, 255, -128, short.MaxValue, int.MinValue, int.MaxValue,
+            uint.MaxValue, long.MinValue, long.MaxValue, 1_234_567_890_123,
+        ];
 
     private static readonly double[] _doubles =
     [
-        0, -0.0, 1, -1.5, 0.1, 1e15, 1e16, 1e21, 1.5e-7, 1e-17, 123456789.123, double.NaN, double.PositiveInfinity, double.NegativeInfinity, double.MaxValue,
+        0, -0.0, 1, -1.5, 0.1, 1e15, 1e16, 1e21, 1.5e-7, 1e-17, 123456789.123, double.NaN,
+        double.PositiveInfinity, double.NegativeInfinity, double.MaxValue,
         double.MinValue, double.Epsilon, float.MaxValue, 2.2250738585072014E-308, Math.PI,
     ];
 
     private static readonly decimal[] _decimals =
-        [0, 0.00m, 1, 1.50m, -3, decimal.MaxValue, decimal.MinValue, 0.0000000000000000000000000001m, 79228162514264337593543950.335m, 100];
+        [
+            0, 0.00m, 1, 1.50m, -3, decimal.MaxValue, decimal.MinValue,
+            0.0000000000000000000000000001m, 79228162514264337593543950.335m, 100,
+        ];
 
     // For members of type object, and for open generic types.
     private static readonly Type[] _simple =
     [
-        typeof(string), typeof(int), typeof(long), typeof(double), typeof(float), typeof(decimal), typeof(bool), typeof(DateTime), typeof(Guid), typeof(Color),
-        typeof(byte), typeof(char), typeof(TimeSpan), typeof(IActorRef), typeof(byte[]), typeof(Point), typeof(Retry), typeof(Line), typeof(object),
+        typeof(string), typeof(int), typeof(long), typeof(double), typeof(float),
+        typeof(decimal), typeof(bool), typeof(DateTime), typeof(Guid), typeof(Color),
+        typeof(byte), typeof(char), typeof(TimeSpan), typeof(IActorRef), typeof(byte[]),
+        typeof(Point), typeof(Retry), typeof(Line), typeof(object),
     ];
 
     private static readonly Type[] _samples =
     [
-        .. typeof(Line).Assembly.GetExportedTypes().Where(type => type.Namespace == typeof(Line).Namespace && !type.IsNested && !type.Name.EndsWith("Spec"))
+        .. typeof(Line).Assembly.GetExportedTypes().Where(type =>
+            type.Namespace == typeof(Line).Namespace && !type.IsNested && !type.Name.EndsWith("Spec"))
             .SelectMany(type => type.IsGenericTypeDefinition ? _simple.Select(item => type.MakeGenericType(item)) : [type])
             .Where(type => !type.IsAbstract && !type.IsEnum),
     ];
 
     private static readonly Type[] _messages =
     [
-        .. _samples, .. _simple, typeof(List<object>), typeof(object[]), typeof(Line[][]), typeof(Dictionary<string, object>), typeof(Tuple<string, long, Line>),
-        typeof((int, string, Point?)), typeof(KeyValuePair<string, Line>), new { Id = "", Number = 1, At = default(DateTime), Lines = new List<Line>() }.GetType(),
-        typeof(HashSet<Color>), typeof(Queue<Line>), typeof(Lazy<int>), typeof(Func<int>), typeof(Exception), typeof(FSharpOption<string>),
+        .. _samples, .. _simple, typeof(List<object>), typeof(object[]), typeof(Line[][]),
+        typeof(Dictionary<string, object>), typeof(Tuple<string, long, Line>),
+        typeof((int, string, Point?)),
+        typeof(KeyValuePair<string, Line>),
+        new { Id = "", Number = 1, At = default(DateTime), Lines = new List<Line>() }.GetType(),
+        typeof(HashSet<Color>), typeof(Queue<Line>), typeof(Lazy<int>), typeof(Func<int>),
+        typeof(Exception), typeof(FSharpOption<string>),
         typeof(FSharpList<int>), typeof(FSharpRef<Line>), typeof(FSharpResult<int, string>),
     ];
 
@@ -89,7 +107,8 @@ internal sealed class JsonGenerator
             [typeof(Half)] = () => (Half)Double(),
             [typeof(BigInteger)] = () => new BigInteger(Long()) * Long(),
             [typeof(DateTime)] = () => Time(),
-            [typeof(DateTimeOffset)] = () => new DateTimeOffset(new DateTime(Time().Ticks / 2) + TimeSpan.FromDays(1), TimeSpan.FromMinutes(_random.Next(-800, 800))),
+            [typeof(DateTimeOffset)] = () => new DateTimeOffset(
+                new DateTime(Time().Ticks / 2) + TimeSpan.FromDays(1), TimeSpan.FromMinutes(_random.Next(-800, 800))),
             [typeof(DateOnly)] = () => DateOnly.FromDateTime(Time()),
             [typeof(TimeOnly)] = () => TimeOnly.FromDateTime(Time()),
             [typeof(TimeSpan)] = () => Often ? TimeSpan.FromMilliseconds(_random.Next()) : new TimeSpan(Long()),
@@ -206,8 +225,11 @@ internal sealed class JsonGenerator
             return source;
         if (type.IsInterface)
             type = (type.Name.Contains("Set") ? typeof(HashSet<>) : typeof(List<>)).MakeGenericType(items);
-        if (type.GetConstructors().FirstOrDefault(c => c.GetParameters() is [var only] && only.ParameterType.IsInstanceOfType(source)) is { } constructor)
+        if (type.GetConstructors().FirstOrDefault(c =>
+            c.GetParameters() is [var only] && only.ParameterType.IsInstanceOfType(source)) is { } constructor)
+        {
             return constructor.Invoke([source]);
+        }
         var factory = type.Namespace == typeof(FSharpList<>).Namespace
             ? type.Assembly.GetType($"{type.Namespace}.{type.Name[6..^2]}Module")!.GetMethod("OfSeq")
             : type.Assembly.GetType($"{type.Namespace}.{type.Name[..^2]}")?.GetMethods()
@@ -243,7 +265,9 @@ internal sealed class JsonGenerator
         {
             0 => DateTime.MinValue,
             1 => DateTime.MaxValue,
-            _ => new DateTime(ticks - (ticks % Pick([1L, 10, 1_000, 10_000, 1_000_000, TimeSpan.TicksPerSecond])), (DateTimeKind)_random.Next(3)),
+            _ => new DateTime(
+                ticks - (ticks % Pick([1L, 10, 1_000, 10_000, 1_000_000, TimeSpan.TicksPerSecond])),
+                (DateTimeKind)_random.Next(3)),
         };
     }
 

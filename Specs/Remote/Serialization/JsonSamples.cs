@@ -50,9 +50,11 @@ public sealed record Maps(
     SortedDictionary<string, IShape?>? Sorted);
 
 public sealed record Collections(
-    IEnumerable<int>? Numbers, ImmutableList<string?>? Immutable, HashSet<string>? Set, Queue<long>? Queue, IList<Line?>? Lines, byte[]? Bytes, byte[][]? Blocks, int[,]? Grid);
+    IEnumerable<int>? Numbers, ImmutableList<string?>? Immutable, HashSet<string>? Set,
+    Queue<long>? Queue, IList<Line?>? Lines, byte[]? Bytes, byte[][]? Blocks, int[,]? Grid);
 
-public sealed record Structs(Point Point, Point? Maybe, (int Left, string? Right) Pair, KeyValuePair<string, int> Entry, Money Money, List<Point>? Points);
+public sealed record Structs(
+    Point Point, Point? Maybe, (int Left, string? Right) Pair, KeyValuePair<string, int> Entry, Money Money, List<Point>? Points);
 
 public record struct Money(decimal Amount, string? Currency);
 

@@ -5,7 +5,9 @@ using System.Text;
 
 namespace ActorUdp.Specs.Remote.Json;
 
-/// <summary>Describes an object with all its fields, so that two objects with the same description are the same to a program.</summary>
+/// <summary>
+/// Describes an object with all its fields, so that two objects with the same description are the same to a program.
+/// </summary>
 internal sealed class ObjectText
 {
     private readonly StringBuilder _text = new();
@@ -75,7 +77,8 @@ internal sealed class ObjectText
         {
             if (items is not null && level.Namespace?.StartsWith("System", StringComparison.Ordinal) != false)
                 continue;
-            foreach (var field in level.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly))
+            foreach (var field in level.GetFields(
+                BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly))
             {
                 _text.Append(field.Name).Append('=');
                 Add(field.GetValue(value));

@@ -43,7 +43,9 @@ internal sealed class SerializerPair : IDisposable
 
     /// <summary>Fails unless both write the same bytes for a generated message, or throw the same exception.</summary>
     public void CompareBytes(int seed) =>
-        AssertSame(seed, Message(seed).GetType(), () => Akkas.ToBinary(Message(seed)), () => Ours.ToBinary(Message(seed)), Encoding.UTF8.GetString);
+        AssertSame(
+            seed, Message(seed).GetType(), () => Akkas.ToBinary(Message(seed)),
+            () => Ours.ToBinary(Message(seed)), Encoding.UTF8.GetString);
 
     /// <summary>Fails unless both read the same object from bytes, or throw the same exception.</summary>
     public void CompareResults(int seed, byte[] bytes)
@@ -53,7 +55,10 @@ internal sealed class SerializerPair : IDisposable
 
         // Reading without an array shares most of that code, so a part of the messages is enough.
         if (seed % 4 == 0)
-            AssertSame(seed, text, () => Akkas.FromBinary(bytes, null!), () => ((AkkaJsonSerializer)Ours).Read(bytes), ObjectText.Of);
+        {
+            AssertSame(
+                seed, text, () => Akkas.FromBinary(bytes, null!), () => ((AkkaJsonSerializer)Ours).Read(bytes), ObjectText.Of);
+        }
     }
 
     /// <summary>Returns the bytes of a generated message; null: it can't be serialized.</summary>

@@ -49,7 +49,11 @@ public sealed class ShortValuesSpec
                       select sign * ((long)Math.Pow(10, digits) + distance);
         Member[] members = [.. from number in numbers
                                from scale in Enumerable.Range(0, 10)
-                               select new Member(number, (int)number, Scaled(number, scale), new string('x', Math.Abs((int)(number % 70)) + scale))];
+                               select new Member(
+                                   number,
+                                   (int)number,
+                                   Scaled(number, scale),
+                                   new string('x', Math.Abs((int)(number % 70)) + scale))];
 
         var bytes = serializers.Ours.ToBinary(members);
 
@@ -74,7 +78,8 @@ public sealed class ShortValuesSpec
         for (var length = 1; length <= bytes.Length; length++)
         {
             var part = new ArraySegment<byte>(bytes, 0, length);
-            SerializerPair.AssertSame(length, "a part", () => serializers.Akkas.FromBinary([.. part], null!), () => ours.Read(part), ObjectText.Of);
+            SerializerPair.AssertSame(
+                length, "a part", () => serializers.Akkas.FromBinary([.. part], null!), () => ours.Read(part), ObjectText.Of);
         }
     }
 

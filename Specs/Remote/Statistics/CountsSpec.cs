@@ -59,7 +59,10 @@ public sealed class CountsSpec
             var request = Ask(begins: false);
             var node = new Address("akka.tcp", "shop", $"node{peer}", 1);
             ((IRequest)request.Caller).State.Node = node;
-            _counts.OnLeaving((IRequest)request.Caller, "question", new EmptyLocalActorRef(null, new RootActorPath(node) / "user" / name, null));
+            _counts.OnLeaving(
+                (IRequest)request.Caller,
+                "question",
+                new EmptyLocalActorRef(null, new RootActorPath(node) / "user" / name, null));
             return request;
         }
     }

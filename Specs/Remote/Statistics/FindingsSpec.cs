@@ -112,7 +112,8 @@ public sealed class FindingsSpec
     {
         var row = Row("a:1", now) with { RecentTimes = new(1_000, first, usual, now) };
 
-        Assert.Equal(isFound ? ["warning: Answers of orders take longer and longer, now 26 s."] : [], Lines(new() { Requests = [row] }));
+        Assert.Equal(
+            isFound ? ["warning: Answers of orders take longer and longer, now 26 s."] : [], Lines(new() { Requests = [row] }));
     }
 
     private static IEnumerable<string> Lines(MessageReport report) =>

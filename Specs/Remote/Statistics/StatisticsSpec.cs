@@ -39,7 +39,8 @@ public sealed class StatisticsSpec : NodesSpec
                 ("String", "/user/echo", node, new(1, 1, 0, 0)),
                 ("String", "/user/local", MessageReport.ThisNode, new Outcomes(1, 0, 0, 0)),
             ],
-            Read(a).Requests.SkipLast(1).OrderBy(row => row.Recipient).Select(row => (row.Type, row.Recipient, row.Node, row.Total)));
+            Read(a).Requests.SkipLast(1).OrderBy(row => row.Recipient).Select(row =>
+                (row.Type, row.Recipient, row.Node, row.Total)));
         Assert.DoesNotContain(Read(a, Audience.Metrics).Requests, row => row.Recipient == "/user/local");
     }
 

@@ -9,7 +9,8 @@ public abstract class NodesSpec : IAsyncLifetime
 
     public async Task DisposeAsync() => await Task.WhenAll(_nodes.Select(node => node.DisposeAsync().AsTask()));
 
-    private protected RemoteNode Start(string name, Remoting remoting, string settings = "", int port = 0, Firewall? firewall = null)
+    private protected RemoteNode Start(
+        string name, Remoting remoting, string settings = "", int port = 0, Firewall? firewall = null)
     {
         var node = RemoteNode.Start(name, remoting, settings, port, firewall: firewall);
         _nodes.Add(node);

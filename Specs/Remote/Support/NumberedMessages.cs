@@ -28,7 +28,9 @@ internal sealed class NumberedMessages
 
     public static NumberedMessages[] BothWays(RemoteNode a, RemoteNode b) => [Start(a, b), Start(b, a)];
 
-    /// <summary>Sends only in short bursts, except during <see cref="Flow"/>. This saves processor time while a spec waits.</summary>
+    /// <summary>
+    /// Sends only in short bursts, except during <see cref="Flow"/>. This saves processor time while a spec waits.
+    /// </summary>
     public void Pace() => _source.Tell("pace");
 
     /// <summary>Sends a new message for each answer again, so that messages are under way at each moment.</summary>

@@ -63,7 +63,9 @@ internal static class Records
         return record[..writer.Position];
     }
 
-    /// <summary>A serialized message to an <see cref="ActorSelection"/> with another one inside it, and so on, and bytes in the last one.</summary>
+    /// <summary>
+    /// A serialized message to an <see cref="ActorSelection"/> with another one inside it, and so on, and bytes in the last one.
+    /// </summary>
     public static byte[] NestedSelections(int levels, ReadOnlySpan<byte> content)
     {
         // Written from the end, because each level begins with the length of the rest.

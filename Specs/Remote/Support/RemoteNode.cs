@@ -6,7 +6,9 @@ namespace ActorUdp.Specs.Remote;
 /// <summary>An actor system that other nodes can reach. Disposing terminates it.</summary>
 internal sealed class RemoteNode : IAsyncDisposable
 {
-    /// <summary>Each thread of DotNetty uses processor time, also while it is idle or ends. A tuned DotNetty isn't replaced.</summary>
+    /// <summary>
+    /// Each thread of DotNetty uses processor time, also while it is idle or ends. A tuned DotNetty isn't replaced.
+    /// </summary>
     public const string FewThreads = """
         akka.remote.dot-netty.tcp.server-socket-worker-pool { pool-size-min = 1, pool-size-max = 1 }
         akka.remote.dot-netty.tcp.client-socket-worker-pool { pool-size-min = 1, pool-size-max = 1 }
@@ -52,7 +54,8 @@ internal sealed class RemoteNode : IAsyncDisposable
     }
 
     /// <summary>Starts a node with a whole configuration.</summary>
-    public static RemoteNode Start(string name, Config config) => Start(name, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config)));
+    public static RemoteNode Start(string name, Config config) =>
+        Start(name, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config)));
 
     public static RemoteNode Start(string name, ActorSystemSetup setup) => new(ActorSystem.Create(name, setup));
 
@@ -82,9 +85,12 @@ internal sealed class RemoteNode : IAsyncDisposable
     /// <summary>Creates an actor that replies with each message.</summary>
     public IActorRef Echo(string name) => System.ActorOf(Props.Create(() => new EchoActor()), name);
 
-    /// <summary>Waits until the name of a stopped actor can be used again. Its parent may hear of the end after its watchers.</summary>
+    /// <summary>
+    /// Waits until the name of a stopped actor can be used again. Its parent may hear of the end after its watchers.
+    /// </summary>
     public Task HasFreeName(string name) =>
-        Eventually.Holds(() => !Provider.Guardian.Cell.ChildrenContainer.TryGetByName(name, out _), () => $"{name} is still in use.");
+        Eventually.Holds(
+            () => !Provider.Guardian.Cell.ChildrenContainer.TryGetByName(name, out _), () => $"{name} is still in use.");
 
     /// <summary>Returns a reference to an actor of another node.</summary>
     public async Task<IActorRef> Resolve(RemoteNode other, string name) =>

@@ -28,7 +28,8 @@ internal sealed class Transfer
     public Task Flows(int count = 1)
     {
         var wanted = Volatile.Read(ref _confirmed) + count;
-        return Eventually.Holds(() => Volatile.Read(ref _confirmed) >= wanted, () => $"The transfer is stuck. {_running.Exception}");
+        return Eventually.Holds(
+            () => Volatile.Read(ref _confirmed) >= wanted, () => $"The transfer is stuck. {_running.Exception}");
     }
 
     /// <summary>Sends no more, and checks that all messages have arrived once and in order.</summary>

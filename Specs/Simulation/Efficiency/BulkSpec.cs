@@ -107,7 +107,8 @@ public class BulkSpec
     }
 
     private static void AssertAcknowledgementsCover(double packets, BulkRun run) =>
-        Assert.True(run.DatagramsPerAnswer >= packets && run.DatagramsPerAnswer <= 8.5, $"{run.DatagramsPerAnswer:f2} packets; {run}");
+        Assert.True(
+            run.DatagramsPerAnswer >= packets && run.DatagramsPerAnswer <= 8.5, $"{run.DatagramsPerAnswer:f2} packets; {run}");
 
     private static void AssertLossCostsLittle(BulkRun run, double goodput, int seed)
     {

@@ -5,7 +5,9 @@ using static System.TimeSpan;
 
 namespace ActorUdp.Specs.Simulation.Efficiency;
 
-/// <summary>Two processes on one busy machine. Each often waits up to 12 ms for a processor, and then runs for up to 3 ms.</summary>
+/// <summary>
+/// Two processes on one busy machine. Each often waits up to 12 ms for a processor, and then runs for up to 3 ms.
+/// </summary>
 public class BusyMachineSpec
 {
     private const int Size = 100_000;

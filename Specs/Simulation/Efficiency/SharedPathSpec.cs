@@ -4,8 +4,8 @@ using ActorUdp.Simulation.Network;
 namespace ActorUdp.Specs.Simulation.Efficiency;
 
 /// <summary>
-/// Paths that are policed, or that nodes share. Each seed draws a rate, a queue and a bucket, and the median of three runs counts. The
-/// variable ACTORUDP_PATH_SEEDS sets the number of seeds; the default is 1.
+/// Paths that are policed, or that nodes share. Each seed draws a rate, a queue and a bucket, and the median of three runs
+/// counts. The variable ACTORUDP_PATH_SEEDS sets the number of seeds; the default is 1.
 /// </summary>
 public class SharedPathSpec
 {
@@ -71,7 +71,8 @@ public class SharedPathSpec
     public void With_the_timers_of_Windows_a_node_still_gets_the_rate_of_a_policer()
     {
         var path = new LinkConditions { Policer = new Policer(2e6, 1e6), Bandwidth = 25_000_000, Queue = 1 << 20 };
-        var runs = new Runs(path, 1, run => Measure(new SharedRun(path, 2, run, TimeSpan.FromMilliseconds(15.6)).AddSender(), 10));
+        var runs = new Runs(
+            path, 1, run => Measure(new SharedRun(path, 2, run, TimeSpan.FromMilliseconds(15.6)).AddSender(), 10));
 
         runs.AssertMedian(figures => figures.Goodput / 2e6, 0.85, 1.1);
     }

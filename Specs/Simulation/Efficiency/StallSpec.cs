@@ -17,7 +17,9 @@ public class StallSpec
     {
         for (var seed = 1; seed <= 40; seed++)
         {
-            var nodes = new TwoNodes(new LinkConditions { Bandwidth = Bandwidth, Latency = FromMilliseconds(20), Queue = 50_000 }, seed: seed).Connected();
+            var nodes = new TwoNodes(
+                new LinkConditions { Bandwidth = Bandwidth, Latency = FromMilliseconds(20), Queue = 50_000 }, seed: seed)
+                .Connected();
             var random = new Random(seed);
             nodes.RunBusy(FromSeconds(1), random, longestRun: 100, longestStall: 60, unit: FromMilliseconds(1));
             var before = nodes.Delivered;

@@ -20,7 +20,8 @@ public class LinkSpec
         Assert.Equal(_datagram, datagram);
         Assert.Null(link.NextArrival);
         Assert.Equal((1, 1_000, 1, 1_000, 0), (
-            link.Counters.Offered, link.Counters.OfferedBytes, link.Counters.Delivered, link.Counters.DeliveredBytes, link.Counters.Missing));
+            link.Counters.Offered, link.Counters.OfferedBytes, link.Counters.Delivered,
+            link.Counters.DeliveredBytes, link.Counters.Missing));
     }
 
     [Fact]

@@ -38,8 +38,8 @@ public class AddressChangeSpec
         _nodes.Await(() => _nodes.B.Receivers.Count == 1, FromSeconds(1));
         var before = _nodes.NowNanos;
         _nodes.Link.Rebind();
-        // The Welcome is lost. The next Hello, after 200 ms, has the cookie of the old address, so B answers it with another Retry.
-        // The Hello with the new cookie follows after 400 ms.
+        // The Welcome is lost. The next Hello, after 200 ms, has the cookie of the old address, so B answers it with another
+        // Retry. The Hello with the new cookie follows after 400 ms.
         _nodes.Connected();
         Assert.InRange(_nodes.NowNanos - before, 590 * MonotonicNanos.PerMillisecond, 610 * MonotonicNanos.PerMillisecond);
         Assert.Single(_nodes.B.Receivers);

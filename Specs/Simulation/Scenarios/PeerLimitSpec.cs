@@ -4,7 +4,9 @@ using static System.TimeSpan;
 
 namespace ActorUdp.Specs.Simulation.Scenarios;
 
-/// <summary>Peers whose settings allow less than the sender's. The sender learns from the Welcome how long messages may be.</summary>
+/// <summary>
+/// Peers whose settings allow less than the sender's. The sender learns from the Welcome how long messages may be.
+/// </summary>
 public class PeerLimitSpec
 {
     private const int Lane = LaneIds.FirstOrdinary;
@@ -41,8 +43,10 @@ public class PeerLimitSpec
     public void A_peer_with_fewer_lanes_takes_large_messages_on_every_lane_without_holding_more_memory()
     {
         const int Message = 256 << 10;
-        var settings = ProtocolSettings.Default with { MaximumMessageSize = Message, InitialWindow = 64 << 10, MaximumWindow = 64 << 10 };
-        var nodes = new TwoNodes(settings: settings with { OrdinaryLanes = 64 }, settingsOfB: settings with { OrdinaryLanes = 1 });
+        var settings =
+            ProtocolSettings.Default with { MaximumMessageSize = Message, InitialWindow = 64 << 10, MaximumWindow = 64 << 10 };
+        var nodes = new TwoNodes(
+            settings: settings with { OrdinaryLanes = 64 }, settingsOfB: settings with { OrdinaryLanes = 1 });
         for (var channel = 0; channel <= LaneIds.Maximum; channel++)
             Assert.Equal(SendResult.Accepted, nodes.Send(channel, Message));
         nodes.Settle();

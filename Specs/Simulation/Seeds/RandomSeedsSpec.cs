@@ -53,7 +53,8 @@ public class RandomSeedsSpec(ITestOutputHelper output)
             $"seed {summary.Failure?.Seed} of {first} to {first + count - 1}: {summary.Failure?.Failure}; "
             + $"replay it with ./actorudp simulate --seed {summary.Failure?.Seed} --trace\n{summary.Failure?.Exception}");
         var counters = summary.Counters;
-        output.WriteLine($"{counters.MessagesDelivered} messages, {counters.DatagramsSent} datagrams, {counters.VirtualTime} of virtual time");
+        output.WriteLine(
+            $"{counters.MessagesDelivered} messages, {counters.DatagramsSent} datagrams, {counters.VirtualTime} of virtual time");
         Assert.Equal(count, counters.Seeds);
         Assert.True(counters.MessagesDelivered > 100L * count, $"only {counters.MessagesDelivered} messages were delivered");
         Assert.True(counters.MessagesUndelivered > count, $"only {counters.MessagesUndelivered} messages were undelivered");

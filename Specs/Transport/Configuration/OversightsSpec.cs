@@ -64,16 +64,23 @@ public sealed class OversightsSpec : IDisposable
 
         _ = UdpTransport.Get(system);
 
-        Assert.StartsWith("akka.actor-udp: is ignored, because section actor-udp belongs at the top level", $"{(await log.Next()).Message}", StringComparison.Ordinal);
+        Assert.StartsWith(
+            "akka.actor-udp: is ignored, because section actor-udp belongs at the top level",
+            $"{(await log.Next()).Message}",
+            StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("akka {\n  remote {\n    a = 1\n}\nactor-udp.port = 1", "line 1: the section that begins here isn't closed")]
-    [InlineData("akka {\n  a = 1\n}\n}\nactor-udp.port = 1", "line 4: this } closes nothing, and the rest of the file is ignored")]
+    [InlineData(
+        "akka {\n  a = 1\n}\n}\nactor-udp.port = 1", "line 4: this } closes nothing, and the rest of the file is ignored")]
     [InlineData("actor-udp {\n  give-up-timeout = 200\u00a0s\n}", "line 2: it contains a special space (U+00A0)")]
     [InlineData("actor-udp.cluster-id = “shop”", "line 1: “ (U+201C) is no quotation mark in HOCON")]
-    [InlineData("actor-udp.cluster-id = x\nakka.cluster.seed-nodes = [“akka.tcp://a@b:1”]", "line 2: “ (U+201C) is no quotation mark in HOCON")]
-    public void Check_names_the_line(string text, string message) => Assert.StartsWith(message, CheckFile(text)[0].Message, StringComparison.Ordinal);
+    [InlineData(
+        "actor-udp.cluster-id = x\nakka.cluster.seed-nodes = [“akka.tcp://a@b:1”]",
+        "line 2: “ (U+201C) is no quotation mark in HOCON")]
+    public void Check_names_the_line(string text, string message) =>
+        Assert.StartsWith(message, CheckFile(text)[0].Message, StringComparison.Ordinal);
 
     [Theory]
     [InlineData("# don’t {\nactor-udp { port = 1 } // “a” }\n")]

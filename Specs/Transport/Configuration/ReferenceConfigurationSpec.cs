@@ -18,7 +18,8 @@ public sealed class ReferenceConfigurationSpec
         .. SettingKeys.All
             .Select(key => (key.Name, Range: Regex.Match(key.Kind.Allowed, "from (.+) to (.+)")))
             .Where(key => key.Range.Success)
-            .SelectMany(key => new[] { $"{key.Name} = {key.Range.Groups[1].Value}", $"{key.Name} = {key.Range.Groups[2].Value}" }),
+            .SelectMany(
+                key => new[] { $"{key.Name} = {key.Range.Groups[1].Value}", $"{key.Name} = {key.Range.Groups[2].Value}" }),
         "heartbeat-interval = 5 m, unreachable-timeout = 1 h, give-up-timeout = 12 h, idle-timeout = 24 h",
         "heartbeat-interval = 10 ms, unreachable-timeout = 50 ms, give-up-timeout = 100 ms, idle-timeout = 200 ms",
         "handshake-timeout = 10 ms, handshake-retry-interval = 5 ms, cookie-lifetime = 100 ms",
@@ -47,7 +48,8 @@ public sealed class ReferenceConfigurationSpec
 
     [Fact]
     public void Every_key_of_the_protocol_is_in_the_reference_configuration() => Assert.Equal(
-        typeof(ProtocolSettings).GetProperties().Select(property => property.GetCustomAttribute<SettingAttribute>()?.Key).OfType<string>().Order(),
+        typeof(ProtocolSettings).GetProperties()
+            .Select(property => property.GetCustomAttribute<SettingAttribute>()?.Key).OfType<string>().Order(),
         SettingKeys.All.Where(key => key.Property.DeclaringType == typeof(ProtocolSettings)).Select(key => key.Name).Order());
 
     [Theory]
@@ -74,12 +76,14 @@ public sealed class ReferenceConfigurationSpec
 
         Assert.Contains($"Allowed: {key.Kind.Allowed}", comment, StringComparison.Ordinal);
         Assert.Contains("Default: ", comment, StringComparison.Ordinal);
-        Assert.False(comment.StartsWith("Allowed:", StringComparison.Ordinal), "the comment must begin with the meaning of the key");
+        Assert.False(
+            comment.StartsWith("Allowed:", StringComparison.Ordinal), "the comment must begin with the meaning of the key");
     }
 
     [Fact]
     public void The_reference_configuration_passes_the_check() =>
-        Assert.DoesNotContain(SettingsValidator.Check(UdpSettings.DefaultConfig()), problem => problem.Kind != ProblemKind.MachineLimit);
+        Assert.DoesNotContain(
+            SettingsValidator.Check(UdpSettings.DefaultConfig()), problem => problem.Kind != ProblemKind.MachineLimit);
 
     [Fact]
     public void The_defaults_are_valid() => new UdpSettings().EnsureValid();

@@ -15,23 +15,48 @@ public sealed class SettingsValidatorSpec : IDisposable
     [InlineData("heartbeat-interval = 2 s, unreachable-timeout = 5 s", "unreachable-timeout", "3 × heartbeat-interval")]
     [InlineData("give-up-timeout = 4 s, unreachable-timeout = 5 s", "give-up-timeout", "at least unreachable-timeout")]
     [InlineData("idle-timeout = 30 s", "idle-timeout", "more than give-up-timeout")]
-    [InlineData("flow-control { maximum-window = 128 KiB, initial-window = 256 KiB }", "flow-control.maximum-window", "at least flow-control.initial-window")]
-    [InlineData("send-queue { low-watermark = 0.75, high-watermark = 0.75 }", "send-queue.low-watermark", "less than send-queue.high-watermark")]
-    [InlineData("maximum-message-size = 128 KiB, control-maximum-message-size = 256 KiB", "control-maximum-message-size", "not be more than maximum-message-size")]
-    [InlineData("datagram-size = 65507, receive-queue = 64 KiB, socket-receive-buffer = 64 KiB, fixed-window = 64 KiB", "fixed-window", "2 × datagram-size")]
-    [InlineData("handshake-retry-interval = 5 s, handshake-timeout = 5 s", "handshake-retry-interval", "less than handshake-timeout")]
-    [InlineData("cookie-lifetime = 200 ms, handshake-retry-interval = 200 ms", "cookie-lifetime", "more than handshake-retry-interval")]
-    [InlineData("reconnect-backoff { initial = 500 ms, maximum = 400 ms }", "reconnect-backoff.initial", "not be more than reconnect-backoff.maximum")]
-    [InlineData("restart { minimum-backoff = 10 ms, maximum-backoff = 5 ms }", "restart.minimum-backoff", "not be more than restart.maximum-backoff")]
+    [InlineData(
+        "flow-control { maximum-window = 128 KiB, initial-window = 256 KiB }",
+        "flow-control.maximum-window",
+        "at least flow-control.initial-window")]
+    [InlineData(
+        "send-queue { low-watermark = 0.75, high-watermark = 0.75 }",
+        "send-queue.low-watermark",
+        "less than send-queue.high-watermark")]
+    [InlineData(
+        "maximum-message-size = 128 KiB, control-maximum-message-size = 256 KiB",
+        "control-maximum-message-size",
+        "not be more than maximum-message-size")]
+    [InlineData(
+        "datagram-size = 65507, receive-queue = 64 KiB, socket-receive-buffer = 64 KiB, fixed-window = 64 KiB",
+        "fixed-window",
+        "2 × datagram-size")]
+    [InlineData(
+        "handshake-retry-interval = 5 s, handshake-timeout = 5 s", "handshake-retry-interval", "less than handshake-timeout")]
+    [InlineData(
+        "cookie-lifetime = 200 ms, handshake-retry-interval = 200 ms", "cookie-lifetime", "more than handshake-retry-interval")]
+    [InlineData(
+        "reconnect-backoff { initial = 500 ms, maximum = 400 ms }",
+        "reconnect-backoff.initial",
+        "not be more than reconnect-backoff.maximum")]
+    [InlineData(
+        "restart { minimum-backoff = 10 ms, maximum-backoff = 5 ms }",
+        "restart.minimum-backoff",
+        "not be more than restart.maximum-backoff")]
     [InlineData("tls.certificate.use-thumbprint-over-file = on", "tls.certificate.thumbprint", "must not be empty")]
     [InlineData("hostname = \"unix:/node.sock\", port = 1", "port", "must be 0 if hostname is a unix: address")]
-    [InlineData("hostname = \"unix:/node.sock\", public-hostname = node", "public-hostname", "must be empty if hostname is a unix: address")]
-    [InlineData("tls { peer-names = [a], suppress-validation = on }", "tls.peer-names", "must be [] if tls.suppress-validation is on")]
+    [InlineData(
+        "hostname = \"unix:/node.sock\", public-hostname = node",
+        "public-hostname",
+        "must be empty if hostname is a unix: address")]
+    [InlineData(
+        "tls { peer-names = [a], suppress-validation = on }", "tls.peer-names", "must be [] if tls.suppress-validation is on")]
     public void Conflicting_values_are_errors(string text, string key, string rule)
     {
         var problem = Assert.Single(Check(text));
 
-        Assert.Equal((ProblemSeverity.Error, ProblemKind.Relation, $"actor-udp.{key}"), (problem.Severity, problem.Kind, problem.Key));
+        Assert.Equal(
+            (ProblemSeverity.Error, ProblemKind.Relation, $"actor-udp.{key}"), (problem.Severity, problem.Kind, problem.Key));
         Assert.Contains(rule, problem.Message, StringComparison.Ordinal);
     }
 
@@ -63,12 +88,13 @@ public sealed class SettingsValidatorSpec : IDisposable
 
     [Fact]
     public void Defaults_also_follow_settings_from_code() => Assert.Equal(
-        40_000, UdpSettings.CreateFromRoot(new UdpSettings { MaximumMessageSize = 40_000 }.ToConfig(), out _).ControlMaximumMessageSize);
+        40_000,
+        UdpSettings.CreateFromRoot(new UdpSettings { MaximumMessageSize = 40_000 }.ToConfig(), out _).ControlMaximumMessageSize);
 
     [Fact]
     public void A_conflict_is_reported_with_both_values() => Assert.Equal(
-        "actor-udp.idle-timeout = 20 s: must be more than give-up-timeout; otherwise, a receiver ends a connection that its sender "
-            + "still uses (give-up-timeout = 30 s)",
+        "actor-udp.idle-timeout = 20 s: must be more than give-up-timeout; "
+            + "otherwise, a receiver ends a connection that its sender still uses (give-up-timeout = 30 s)",
         Assert.Single(Check("idle-timeout = 20 s")).ToString());
 
     [Fact]
@@ -112,7 +138,9 @@ public sealed class SettingsValidatorSpec : IDisposable
 
     [Fact]
     public void Conflicts_with_an_invalid_value_are_not_reported() =>
-        Assert.Equal([ProblemKind.WrongValue], Check("heartbeat-interval = soon, unreachable-timeout = 50 ms").Select(problem => problem.Kind));
+        Assert.Equal(
+            [ProblemKind.WrongValue],
+            Check("heartbeat-interval = soon, unreachable-timeout = 50 ms").Select(problem => problem.Kind));
 
     [Theory]
     [InlineData("prot = 1", "actor-udp.prot", "actor-udp.port")]
@@ -148,7 +176,8 @@ public sealed class SettingsValidatorSpec : IDisposable
 
     [Fact]
     public void Other_sections_are_not_checked() =>
-        Assert.Empty(WithoutMachine(SettingsValidator.Check("akka { loglevel = OFF }\nmy-application { prot = 1 }\nactor-udp { port = 1 }")));
+        Assert.Empty(WithoutMachine(
+            SettingsValidator.Check("akka { loglevel = OFF }\nmy-application { prot = 1 }\nactor-udp { port = 1 }")));
 
     [Fact]
     public void Socket_buffers_beyond_the_limit_of_the_machine_are_warnings()
@@ -163,7 +192,8 @@ public sealed class SettingsValidatorSpec : IDisposable
         }));
 
         Assert.Equal(
-            "actor-udp.socket-receive-buffer = 4 MiB: this machine allows at most 208 KiB; to raise the limit, run: sysctl -w net.core.rmem_max=4194304 (for a container, on its host)",
+            "actor-udp.socket-receive-buffer = 4 MiB: this machine allows at most 208 KiB; "
+                + "to raise the limit, run: sysctl -w net.core.rmem_max=4194304 (for a container, on its host)",
             problem.ToString());
         Assert.Equal((ProblemSeverity.Warning, ProblemKind.MachineLimit), (problem.Severity, problem.Kind));
     }
@@ -177,7 +207,9 @@ public sealed class SettingsValidatorSpec : IDisposable
         Write("common.hocon", "cluster-id = here\nprot = 1");
         var file = Write("node.hocon", "actor-udp {\n  include \"common.hocon\"\n  port = 70000\n}");
 
-        Assert.Equal([file, "actor-udp.port", "actor-udp.prot"], WithoutMachine(SettingsValidator.CheckFile(file)).Select(problem => problem.Key));
+        Assert.Equal(
+            [file, "actor-udp.port", "actor-udp.prot"],
+            WithoutMachine(SettingsValidator.CheckFile(file)).Select(problem => problem.Key));
         Assert.Equal("here", ConfigurationFile.Load(file).GetString("actor-udp.cluster-id"));
     }
 
@@ -210,22 +242,32 @@ public sealed class SettingsValidatorSpec : IDisposable
     [InlineData("actor-udp { port = 9000\n port = ${?PORT} }", "optional substitutions")]
     [InlineData("a = ${b}\nb = ${a}", "refers to itself")]
     public void A_substitution_that_cannot_be_resolved_is_an_error(string text, string message) =>
-        Assert.Contains(message, Assert.Single(SettingsValidator.CheckFile(Write("node.hocon", text))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            message, Assert.Single(SettingsValidator.CheckFile(Write("node.hocon", text))).Message, StringComparison.Ordinal);
 
     [Fact]
     public void Substitutions_are_resolved() =>
-        Assert.Equal(9000, UdpSettings.CreateFromRoot(ConfigurationFile.Load(Write("node.hocon", "p = 9000\nq = ${p}\nactor-udp { port = ${p}, public-port = ${q} }")), out _).Port);
+        Assert.Equal(
+            9000,
+            UdpSettings.CreateFromRoot(
+                ConfigurationFile.Load(Write("node.hocon", "p = 9000\nq = ${p}\nactor-udp { port = ${p}, public-port = ${q} }")),
+                out _).Port);
 
     [Fact]
     public void The_value_of_a_key_without_an_equals_sign_is_not_printed() =>
-        Assert.DoesNotContain("MySecret", Assert.Single(Check("reset-secret MySecretValue12345")).ToString(), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "MySecret", Assert.Single(Check("reset-secret MySecretValue12345")).ToString(), StringComparison.Ordinal);
 
     [Fact]
     public void A_quoted_path_is_an_unknown_key() =>
-        Assert.Contains("actor-udp.send-queue.control, without quotes", Assert.Single(Check("\"send-queue.control\" = 2 MiB")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "actor-udp.send-queue.control, without quotes",
+            Assert.Single(Check("\"send-queue.control\" = 2 MiB")).Message,
+            StringComparison.Ordinal);
 
     [Fact]
-    public void An_empty_path_is_an_error() => Assert.Equal(ProblemKind.Syntax, Assert.Single(SettingsValidator.CheckFile("")).Kind);
+    public void An_empty_path_is_an_error() =>
+        Assert.Equal(ProblemKind.Syntax, Assert.Single(SettingsValidator.CheckFile("")).Kind);
 
     [Fact]
     public void A_file_without_the_section_is_reported() => Assert.Equal(

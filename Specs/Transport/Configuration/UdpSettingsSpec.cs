@@ -61,12 +61,24 @@ public sealed class UdpSettingsSpec
     [InlineData("port = null", "actor-udp.port: is null, but must be an integer from 0 to 65535")]
     [InlineData("port { x = 1 }", "actor-udp.port: is a section, but must be an integer from 0 to 65535")]
     [InlineData("port = [1]", "actor-udp.port: is an array, but must be an integer from 0 to 65535")]
-    [InlineData("idle-timeout = 5 parsecs", "actor-udp.idle-timeout = 5 parsecs: must be a duration from 200 ms to 24 h. There is no unit parsecs. Write one of ms, s, m, h, d")]
+    [InlineData(
+        "idle-timeout = 5 parsecs",
+        "actor-udp.idle-timeout = 5 parsecs: must be a duration from 200 ms to 24 h. There is no unit parsecs. "
+            + "Write one of ms, s, m, h, d")]
     [InlineData("idle-timeout = infinite", "actor-udp.idle-timeout = infinite: must be a duration from 200 ms to 24 h")]
     [InlineData("idle-timeout = -90 s", "actor-udp.idle-timeout = -90 s: must be a duration from 200 ms to 24 h")]
-    [InlineData("idle-timeout = 90", "actor-udp.idle-timeout = 90: must be a duration from 200 ms to 24 h. The unit is missing, so 90 means 90 ms. Write for example 90 s")]
-    [InlineData("receive-queue = 4", "actor-udp.receive-queue = 4: must be a size from 64 KiB to 1 GiB. The unit is missing, so 4 means 4 B. Write for example 4 MiB")]
-    [InlineData("receive-queue = 4 MIB", "actor-udp.receive-queue = 4 MIB: must be a size from 64 KiB to 1 GiB. There is no unit MIB. Write one of B, MiB, MB, KiB, kB")]
+    [InlineData(
+        "idle-timeout = 90",
+        "actor-udp.idle-timeout = 90: must be a duration from 200 ms to 24 h. The unit is missing, so 90 means 90 ms. "
+            + "Write for example 90 s")]
+    [InlineData(
+        "receive-queue = 4",
+        "actor-udp.receive-queue = 4: must be a size from 64 KiB to 1 GiB. The unit is missing, so 4 means 4 B. "
+            + "Write for example 4 MiB")]
+    [InlineData(
+        "receive-queue = 4 MIB",
+        "actor-udp.receive-queue = 4 MIB: must be a size from 64 KiB to 1 GiB. There is no unit MIB. "
+            + "Write one of B, MiB, MB, KiB, kB")]
     [InlineData("receive-queue = 1 KiB", "actor-udp.receive-queue = 1 KiB: must be a size from 64 KiB to 1 GiB")]
     [InlineData("receive-queue = 100000.5 B", "actor-udp.receive-queue = 100000.5 B: must be a size from 64 KiB to 1 GiB")]
     [InlineData("datagram-size = 1199", "actor-udp.datagram-size = 1199: must be a size from 1200 B to 65507 B")]
@@ -79,14 +91,24 @@ public sealed class UdpSettingsSpec
     [InlineData("send-socket = Connected", "actor-udp.send-socket = Connected: must be connected or shared")]
     [InlineData("send-socket = 1", "actor-udp.send-socket = 1: must be connected or shared")]
     [InlineData("advertise = maybe", "actor-udp.advertise = maybe: must be on or off")]
-    [InlineData("hostname = \"\"", "actor-udp.hostname = : must be a host name, an IP address or unix:/path, without a port, not empty")]
-    [InlineData("hostname = \"a:9000\"", "actor-udp.hostname = a:9000: must be a host name, an IP address or unix:/path, without a port, not empty")]
-    [InlineData("hostname = \"[::1]\"", "actor-udp.hostname = [::1]: must be a host name, an IP address or unix:/path, without a port, not empty")]
-    [InlineData("hostname = \"unix:a\"", "actor-udp.hostname = unix:a: must be a host name, an IP address or unix:/path, without a port, not empty")]
+    [InlineData(
+        "hostname = \"\"", "actor-udp.hostname = : must be a host name, an IP address or unix:/path, without a port, not empty")]
+    [InlineData(
+        "hostname = \"a:9000\"",
+        "actor-udp.hostname = a:9000: must be a host name, an IP address or unix:/path, without a port, not empty")]
+    [InlineData(
+        "hostname = \"[::1]\"",
+        "actor-udp.hostname = [::1]: must be a host name, an IP address or unix:/path, without a port, not empty")]
+    [InlineData(
+        "hostname = \"unix:a\"",
+        "actor-udp.hostname = unix:a: must be a host name, an IP address or unix:/path, without a port, not empty")]
     [InlineData(
         "public-hostname = \"unix:/node.sock\"",
-        "actor-udp.public-hostname = unix:/node.sock: must be a host name or an IP address, without a port, or empty for the bound address")]
-    [InlineData("hostname = \"a b\"", "actor-udp.hostname = a b: must be a host name, an IP address or unix:/path, without a port, not empty")]
+        "actor-udp.public-hostname = unix:/node.sock: must be a host name or an IP address, without a port, "
+            + "or empty for the bound address")]
+    [InlineData(
+        "hostname = \"a b\"",
+        "actor-udp.hostname = a b: must be a host name, an IP address or unix:/path, without a port, not empty")]
     [InlineData("send-queue = 5", "actor-udp.send-queue = 5: must be a section: { … }")]
     [InlineData("send-queue.control = 5 B", "actor-udp.send-queue.control = 5 B: must be a size from 64 KiB to 1 GiB")]
     public void A_wrong_value_is_refused_with_its_key_and_the_allowed_values(string text, string message) =>
@@ -97,14 +119,18 @@ public sealed class UdpSettingsSpec
     {
         var config = ConfigurationFactory.ParseString("actor-udp { port = 70000 }").WithFallback(UdpSettings.DefaultConfig());
 
-        Assert.Contains("port = 70000", Assert.Throws<ConfigurationException>(() => UdpSettings.CreateFromRoot(config, out _)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "port = 70000",
+            Assert.Throws<ConfigurationException>(() => UdpSettings.CreateFromRoot(config, out _)).Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]
     public void All_wrong_values_are_reported_together()
     {
         var message = Assert.Throws<ConfigurationException>(
-            () => UdpSettings.Create("port = 70000\nordinary-lanes = 3\nheartbeat-interval = 2 s\nunreachable-timeout = 5 s")).Message;
+            () => UdpSettings.Create("port = 70000\nordinary-lanes = 3\nheartbeat-interval = 2 s\nunreachable-timeout = 5 s"))
+            .Message;
 
         Assert.Equal(
             ["actor-udp.ordinary-lanes", "actor-udp.port", "actor-udp.unreachable-timeout"],
@@ -164,11 +190,19 @@ public sealed class UdpSettingsSpec
     [Fact]
     public void A_configuration_made_from_settings_contains_the_differences_from_the_defaults()
     {
-        UdpSettings settings = new() { Port = 9000, ResetSecret = "a\"b\\c ${x} # { } = [ ] \u00e9", BulkSendQueue = 1 << 20, GiveUpTimeout = TimeSpan.FromSeconds(45) };
+        UdpSettings settings = new()
+        {
+            Port = 9000,
+            ResetSecret = "a\"b\\c ${x} # { } = [ ] \u00e9",
+            BulkSendQueue = 1 << 20,
+            GiveUpTimeout = TimeSpan.FromSeconds(45),
+        };
         var config = settings.ToConfig();
 
         Assert.Equal(settings, UdpSettings.CreateFromRoot(config, out _));
-        Assert.Equal("10.0.0.7", UdpSettings.CreateFromRoot(config.WithFallback("actor-udp { hostname = \"10.0.0.7\", port = 1 }"), out _).Hostname);
+        Assert.Equal(
+            "10.0.0.7",
+            UdpSettings.CreateFromRoot(config.WithFallback("actor-udp { hostname = \"10.0.0.7\", port = 1 }"), out _).Hostname);
         Assert.True(new UdpSettings().ToConfig().IsEmpty);
         Assert.Throws<ConfigurationException>(() => new UdpSettings { Port = 70_000 }.ToConfig());
     }

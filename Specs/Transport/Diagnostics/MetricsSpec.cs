@@ -18,7 +18,10 @@ public sealed class MetricsSpec : IDisposable
         await using var node = Node.Start("a");
 
         Assert.Equal(
-            _metrics.Instruments.Select(i => $"`{i.Name}`, {TypeOf(i)}, {i.Unit}, {string.Join(' ', _metrics.AttributesOf(i.Name).Select(name => $"`{name}`"))}").Order(),
+            _metrics.Instruments.Select(i =>
+                $"`{i.Name}`, {TypeOf(i)}, {i.Unit}, "
+                + $"{string.Join(' ', _metrics.AttributesOf(i.Name).Select(name => $"`{name}`"))}")
+                .Order(),
             DocumentTables.Load("metrics.md")["metrics"].Select(row => string.Join(", ", row[..4])).Order());
         Assert.All(_metrics.Instruments, instrument => Assert.False(string.IsNullOrEmpty(instrument.Description)));
     }

@@ -27,7 +27,8 @@ public sealed class AnyAddressSpec
         foreach (var address in addresses)
         {
             // The peer advertises no address, so replies must use the path of its own datagrams.
-            await using var peer = Node.Start("peer", $"advertise = off, {settings.Replace("send-socket = shared", "", StringComparison.Ordinal)}");
+            await using var peer = Node.Start(
+                "peer", $"advertise = off, {settings.Replace("send-socket = shared", "", StringComparison.Ordinal)}");
             var replies = peer.Named("replies");
             var echo = peer.Udp.Open(new PeerAddress(address, server.Address.Port), ChannelKind.Ordinary, "echo", "replies");
             foreach (var size in _sizes)
@@ -47,7 +48,8 @@ public sealed class AnyAddressSpec
         (Node Node, string Address)[] peers = [(first, "127.0.0.2"), (second, "127.0.0.3")];
         Collector<PeerMessage>[] replies = [.. peers.Select(p => p.Node.Named("replies"))];
         PeerChannel[] channels =
-            [.. peers.Select(p => p.Node.Udp.Open(new PeerAddress(p.Address, server.Address.Port), ChannelKind.Ordinary, "echo", "replies"))];
+            [.. peers.Select(
+                p => p.Node.Udp.Open(new PeerAddress(p.Address, server.Address.Port), ChannelKind.Ordinary, "echo", "replies"))];
         const int Messages = 500;
         for (var i = 0; i < Messages; i++)
         {

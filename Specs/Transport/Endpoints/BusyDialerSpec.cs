@@ -5,7 +5,9 @@ using ActorUdp.Sockets;
 
 namespace ActorUdp.Specs.Transport.Endpoints;
 
-/// <summary>A dial gets its socket on the thread pool, which may take long. That must not look as if the peer were silent.</summary>
+/// <summary>
+/// A dial gets its socket on the thread pool, which may take long. That must not look as if the peer were silent.
+/// </summary>
 public sealed class BusyDialerSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(30);

@@ -85,7 +85,9 @@ public sealed class HostilePeerSpec
         var warning = (await warnings.Next()).ToString();
         Assert.Contains($"2 nodes advertise the same address {first.Address.HostAndPort}", warning, StringComparison.Ordinal);
         Assert.Contains(
-            shared.UnixPath is null ? "Set actor-udp.public-hostname and actor-udp.public-port" : "Set actor-udp.hostname", warning, StringComparison.Ordinal);
+            shared.UnixPath is null ? "Set actor-udp.public-hostname and actor-udp.public-port" : "Set actor-udp.hostname",
+            warning,
+            StringComparison.Ordinal);
     }
 
     [Theory]
@@ -181,7 +183,8 @@ public sealed class HostilePeerSpec
     [InlineData(true)]
     public async Task A_handshake_flood_from_one_host_neither_blocks_new_peers_nor_ends_active_connections(bool isUnix)
     {
-        await using var node = Node.Start("node", isUnix, "maximum-inbound-connections = 10, maximum-inbound-connections-per-host = 6");
+        await using var node = Node.Start(
+            "node", isUnix, "maximum-inbound-connections = 10, maximum-inbound-connections-per-host = 6");
         var inbox = node.Named("inbox");
         await using var busy = Node.Start("busy", isUnix);
         busy.Open(node, "inbox").TrySend("one");
@@ -213,7 +216,8 @@ public sealed class HostilePeerSpec
             await using var client = Node.Start("client", isUnix);
             Assert.Equal("hi", await client.Udp.Ask(node.Address, "echo", "hi"));
         }
-        await Task.Run(() => SpinWait.SpinUntil(() => node.Udp.Core.Outbound.Count == 0 && node.Udp.Core.Connections.InboundCount == 0, TimeSpan.FromSeconds(20)));
+        await Task.Run(() => SpinWait.SpinUntil(
+            () => node.Udp.Core.Outbound.Count == 0 && node.Udp.Core.Connections.InboundCount == 0, TimeSpan.FromSeconds(20)));
         Assert.Empty(node.Udp.Core.Outbound);
         Assert.Empty(node.Udp.Core.Inbound);
     }
@@ -224,8 +228,8 @@ public sealed class HostilePeerSpec
     {
         await using var node = Node.Start(
             "node",
-            "heartbeat-interval = 100 ms, unreachable-timeout = 400 ms, give-up-timeout = 2 s, idle-timeout = 1 m, handshake-timeout = 1 s, "
-            + "maximum-inbound-connections-per-host = 64");
+            "heartbeat-interval = 100 ms, unreachable-timeout = 400 ms, give-up-timeout = 2 s, idle-timeout = 1 m, "
+            + "handshake-timeout = 1 s, maximum-inbound-connections-per-host = 64");
         NamedPeers.Register(node);
         using var victim = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         victim.Bind(new IPEndPoint(IPAddress.Any, 0));

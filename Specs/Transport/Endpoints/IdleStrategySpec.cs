@@ -58,7 +58,8 @@ public sealed class IdleStrategySpec
         // Repeat, because sometimes a heartbeat or acknowledgement wakes the sender first, or this thread loses its core.
         for (var i = 0; i < 1_000 && !sentHere; i++)
         {
-            Assert.True(SpinWait.SpinUntil(() => a.Udp.Core.Services.Clock.Now.Value - link.LastTurn > 200_000, TimeSpan.FromSeconds(20)));
+            Assert.True(SpinWait.SpinUntil(
+                () => a.Udp.Core.Services.Clock.Now.Value - link.LastTurn > 200_000, TimeSpan.FromSeconds(20)));
             threads.Clear();
             channel.TrySend("message " + i);
             sentHere = threads.Contains(Environment.CurrentManagedThreadId);
@@ -82,7 +83,8 @@ public sealed class IdleStrategySpec
         for (var (i, sentHere) = (0, 0); sentHere < 20; i++)
         {
             Assert.True(i < 1_000, "The calling thread sends nothing.");
-            Assert.True(SpinWait.SpinUntil(() => a.Udp.Core.Services.Clock.Now.Value - link.LastTurn > 200_000, TimeSpan.FromSeconds(20)));
+            Assert.True(SpinWait.SpinUntil(
+                () => a.Udp.Core.Services.Clock.Now.Value - link.LastTurn > 200_000, TimeSpan.FromSeconds(20)));
             threads.Clear();
             channel.TrySend(large);
             var datagrams = threads.Count(thread => thread == Environment.CurrentManagedThreadId);

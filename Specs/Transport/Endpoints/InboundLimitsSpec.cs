@@ -76,7 +76,9 @@ public sealed class InboundLimitsSpec
     public async Task Replayed_datagrams_do_not_keep_the_connection_of_a_crashed_client(bool isUnix)
     {
         await using var node = Node.Start(
-            "node", isUnix, "heartbeat-interval = 100 ms, unreachable-timeout = 400 ms, give-up-timeout = 500 ms, idle-timeout = 1 s");
+            "node",
+            isUnix,
+            "heartbeat-interval = 100 ms, unreachable-timeout = 400 ms, give-up-timeout = 500 ms, idle-timeout = 1 s");
         using var client = new HostilePeer(node.EndPoint);
         Assert.True(client.Connect());
         client.Connection.Send(new OutboundMessage { Lane = LaneIds.FirstOrdinary, Body = new byte[1] }, out _);

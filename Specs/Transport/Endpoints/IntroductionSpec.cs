@@ -43,7 +43,8 @@ public sealed class IntroductionSpec
             NamedPeers.Send(attacker, $"127.0.1.{i}:{mute.Port}");
         NamedPeers.Send(attacker, peer.Address.HostAndPort);
         attacker.Run(() => attacker.Connection.IsDrained);
-        await Task.Run(() => SpinWait.SpinUntil(() => node.Udp.Core.Outbound.Find(peer.Address) is not null, TimeSpan.FromSeconds(20)));
+        await Task.Run(
+            () => SpinWait.SpinUntil(() => node.Udp.Core.Outbound.Find(peer.Address) is not null, TimeSpan.FromSeconds(20)));
 
         node.Open(peer, "inbox").TrySend("hello");
 
@@ -105,7 +106,8 @@ public sealed class IntroductionSpec
         using var listener = new ManualListener("127.0.0.1");
         NamedPeers.Send(attacker, listener.Address);
         OutboundLink? link = null;
-        attacker.Run(() => (link = node.Udp.Core.Outbound.Find(PeerAddress.Parse(listener.Address)))?.Connection.State == OutboundState.Dialing);
+        attacker.Run(() =>
+            (link = node.Udp.Core.Outbound.Find(PeerAddress.Parse(listener.Address)))?.Connection.State == OutboundState.Dialing);
         link!.OnRefused();
         attacker.Run(() => link.Connection.Refusal == SendResult.NotConnected);
 

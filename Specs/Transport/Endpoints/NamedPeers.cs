@@ -3,7 +3,8 @@ using System.Text;
 namespace ActorUdp.Specs.Transport.Endpoints;
 
 /// <summary>
-/// Each message to this recipient names a peer, to which it is sent on. ActorUdp.Remote replies to the sender of a message in the same way.
+/// Each message to this recipient names a peer, to which it is sent on. ActorUdp.Remote replies to the sender of a message in the
+/// same way.
 /// </summary>
 internal static class NamedPeers
 {
@@ -21,7 +22,8 @@ internal static class NamedPeers
             var text = Encoding.ASCII.GetString(message.Payload).TrimEnd('\0');
             var dialer = message.Peer;
             var introducer = core.Inbound.First(link => link.Peer == dialer).Introducer;
-            new PeerChannel(core.Services, core.Outbound, PeerAddress.Parse(text), ChannelKind.Ordinary, Target, replyTo: null, introducer)
+            new PeerChannel(
+                core.Services, core.Outbound, PeerAddress.Parse(text), ChannelKind.Ordinary, Target, replyTo: null, introducer)
                 .TrySend(text);
         });
     }

@@ -83,10 +83,12 @@ public sealed class PacketFaultSpec
         for (var i = 0; i < batches; i++)
         {
             var segment = random.Next(1, 1_500);
-            var count = random.Next(1, Math.Min(IDatagramSocket.MaximumBatchSegments, IDatagramSocket.MaximumBatch / segment) + 1);
+            var count = random.Next(
+                1, Math.Min(IDatagramSocket.MaximumBatchSegments, IDatagramSocket.MaximumBatch / segment) + 1);
             var batch = new byte[(segment * (count - 1)) + random.Next(1, segment + 1)];
             noise.ReadExactly(batch);
-            new PacketHeader((PacketType)random.Next(8), (ulong)random.NextInt64(4), (ulong)random.NextInt64(1 << 20)).Write(magic);
+            new PacketHeader((PacketType)random.Next(8), (ulong)random.NextInt64(4), (ulong)random.NextInt64(1 << 20))
+                .Write(magic);
             for (var at = 0; at < batch.Length; at += segment)
             {
                 if (random.Next(2) == 0)

@@ -69,7 +69,8 @@ public sealed class PathMtuSpec
     }
 
     /// <summary>A network interface that refuses datagrams above a size and records their sizes.</summary>
-    private static FaultyNetwork Interface(int maximum, ConcurrentQueue<int> refused) => new() { Socket = inner => new NarrowSocket(inner, maximum, refused) };
+    private static FaultyNetwork Interface(int maximum, ConcurrentQueue<int> refused) =>
+        new() { Socket = inner => new NarrowSocket(inner, maximum, refused) };
 
     private sealed class NarrowSocket(IDatagramSocket inner, int maximum, ConcurrentQueue<int> refused) : FaultySocket(inner)
     {

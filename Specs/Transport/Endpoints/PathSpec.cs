@@ -97,7 +97,8 @@ public sealed class PathSpec
     {
         using var authority = new CertificateAuthority("authority");
         using var folder = new NodeFolder(authority);
-        await using Node a = Node.Start("a", new Firewall { IsClosed = true }.Network, folder.Settings), b = Node.Start("b", folder.Settings);
+        await using Node a = Node.Start("a", new Firewall { IsClosed = true }.Network, folder.Settings),
+            b = Node.Start("b", folder.Settings);
         b.Udp.RegisterEcho();
 
         Assert.Equal("question", await a.Udp.Ask(b.Address, "echo", "question"));
@@ -145,7 +146,8 @@ public sealed class PathSpec
         // The refusal only counts after the attempt over TCP, which can outlast the usual timeout on a busy machine.
         await using var a = Node.Start("a", "handshake-timeout = 25 s");
 
-        var why = await Assert.ThrowsAsync<PeerUnavailableException>(() => a.Udp.ConnectAsync(PeerAddress.Parse($"{other.LocalEndPoint}")));
+        var why = await Assert.ThrowsAsync<PeerUnavailableException>(
+            () => a.Udp.ConnectAsync(PeerAddress.Parse($"{other.LocalEndPoint}")));
 
         Assert.Equal(UnavailableReason.Refused, why.Reason);
     }
@@ -156,7 +158,8 @@ public sealed class PathSpec
     {
         var address = IPAddress.Loopback;
         var network = new FaultyNetwork { Names = _ => Task.FromResult<IPAddress[]>([address]) };
-        await using var a = Node.Start("a", network, "heartbeat-interval = 100 ms, unreachable-timeout = 3 s, give-up-timeout = 4 s");
+        await using var a = Node.Start(
+            "a", network, "heartbeat-interval = 100 ms, unreachable-timeout = 3 s, give-up-timeout = 4 s");
         await using var dialer = Node.Start("dialer", "public-hostname = dialer.test");
         using var service = Listen(IPAddress.Parse("127.0.0.3"), dialer.Address.Port);
         a.Udp.RegisterEcho();
@@ -184,7 +187,8 @@ public sealed class PathSpec
 
         Assert.False(UsesTcp(a, b));
 
-        Task Has(OutboundState state) => Eventually.Holds(() => a.Udp.Peers().Single().State == state, () => $"The connection is {a.Udp.Peers().Single().State}.");
+        Task Has(OutboundState state) => Eventually.Holds(
+            () => a.Udp.Peers().Single().State == state, () => $"The connection is {a.Udp.Peers().Single().State}.");
     }
 
     [Fact]
@@ -193,7 +197,8 @@ public sealed class PathSpec
     {
         var firewall = new Firewall();
         using var other = Listen(IPAddress.Loopback, port: 0);
-        await using Node a = Node.Start("a", firewall.Network), b = Node.Start("b", at: PeerAddress.Parse($"{other.LocalEndPoint}"));
+        await using Node a = Node.Start("a", firewall.Network),
+            b = Node.Start("b", at: PeerAddress.Parse($"{other.LocalEndPoint}"));
         await using var flow = new Flow(a, b);
         await flow.Continues();
 
@@ -225,7 +230,8 @@ public sealed class PathSpec
     {
         using var other = Listen(IPAddress.Loopback, port: 0);
         var port = ((IPEndPoint)other.LocalEndPoint!).Port;
-        using var system = ActorSystem.Create("taken", $"akka.stdout-loglevel = OFF, akka.loggers = [], actor-udp {{ port = {port}, path = tcp }}");
+        using var system = ActorSystem.Create(
+            "taken", $"akka.stdout-loglevel = OFF, akka.loggers = [], actor-udp {{ port = {port}, path = tcp }}");
 
         var why = Assert.Throws<BindException>(() => UdpTransport.Get(system).LocalAddress);
 
@@ -278,7 +284,9 @@ public sealed class PathSpec
         public Task Continues()
         {
             var before = Volatile.Read(ref _received);
-            return Eventually.Holds(() => Volatile.Read(ref _received) >= before + 1_000, () => $"{Volatile.Read(ref _received) - before} messages arrived.");
+            return Eventually.Holds(
+                () => Volatile.Read(ref _received) >= before + 1_000,
+                () => $"{Volatile.Read(ref _received) - before} messages arrived.");
         }
 
         public async ValueTask DisposeAsync()

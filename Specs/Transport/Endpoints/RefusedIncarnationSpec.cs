@@ -33,7 +33,9 @@ public abstract class RefusedIncarnationSpec(bool isUnix)
         await using var b = Node.Start("b", at: address);
         var inbox = b.Named("inbox");
 
-        Assert.Equal((1, UndeliveredReason.Rejected), ((await undelivered.Next()) is var report ? (report.Count, report.Reason) : default));
+        Assert.Equal(
+            (1, UndeliveredReason.Rejected),
+            ((await undelivered.Next()) is var report ? (report.Count, report.Reason) : default));
         inbox.AssertNoMore();
     }
 

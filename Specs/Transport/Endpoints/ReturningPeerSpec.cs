@@ -141,7 +141,11 @@ public sealed class ReturningPeerSpec
     }
 
     private Node StartMutable(string settings, bool isUnix = false) =>
-        Node.Start("old", new FaultyNetwork { Socket = socket => new MutableSocket(socket, () => _isMute) }, settings + "\npath = udp", isUnix: isUnix);
+        Node.Start(
+            "old",
+            new FaultyNetwork { Socket = socket => new MutableSocket(socket, () => _isMute) },
+            settings + "\npath = udp",
+            isUnix: isUnix);
 
     /// <summary>Drops everything it sends while muted.</summary>
     private sealed class MutableSocket(IDatagramSocket inner, Func<bool> isMute) : FaultySocket(inner)

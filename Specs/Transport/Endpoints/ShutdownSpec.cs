@@ -78,7 +78,8 @@ public sealed class ShutdownSpec
 
         private sealed class Sink(ExtendedActorSystem system, ConcurrentQueue<T> events) : MinimalActorRef
         {
-            public override ActorPath Path { get; } = new RootActorPath(new Address("spec", "sink")) / Guid.NewGuid().ToString("N");
+            public override ActorPath Path { get; } =
+                new RootActorPath(new Address("spec", "sink")) / Guid.NewGuid().ToString("N");
 
             public override IActorRefProvider Provider => system.Provider;
 

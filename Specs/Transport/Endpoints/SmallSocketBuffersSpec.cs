@@ -30,7 +30,8 @@ public sealed class SmallSocketBuffersSpec
     private static Node Start(string name, out Collector<SocketBufferClamped> clamped)
     {
         Collector<SocketBufferClamped>? events = null;
-        var node = Node.Start(name, new FaultyNetwork { Buffers = Smallest }, prepare: system => events = Collector<SocketBufferClamped>.Events(system));
+        var node = Node.Start(name, new FaultyNetwork { Buffers = Smallest }, prepare: system =>
+            events = Collector<SocketBufferClamped>.Events(system));
         clamped = events!;
         return node;
     }

@@ -5,7 +5,9 @@ using ActorUdp.Specs.Transport.Sockets;
 
 namespace ActorUdp.Specs.Transport.Endpoints;
 
-/// <summary>Datagrams that the system drops because the socket's receive buffer is full are counted, and limit the senders.</summary>
+/// <summary>
+/// Datagrams that the system drops because the socket's receive buffer is full are counted, and limit the senders.
+/// </summary>
 public sealed class SocketOverflowSpec
 {
     private const string SmallBuffer = "socket-receive-buffer = 64 KiB";

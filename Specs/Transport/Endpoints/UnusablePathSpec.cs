@@ -26,7 +26,8 @@ public sealed class UnusablePathSpec
             channel.TrySend("hello"u8);
             await rejections.Next();
         }
-        Assert.Equal($"{b.Address} rejected the connection ({reason}). Its answer: \"{text}\".", (await log.Next()).Message.ToString());
+        Assert.Equal(
+            $"{b.Address} rejected the connection ({reason}). Its answer: \"{text}\".", (await log.Next()).Message.ToString());
         log.AssertNoMore();
         Assert.False(a.Udp.Peers().Single().UsesTcp);
     }
@@ -42,7 +43,10 @@ public sealed class UnusablePathSpec
 
         Assert.Equal("question", await a.Udp.Ask(b.Address, "echo", "question"));
 
-        Assert.Contains("raise the MTU of this machine's interface, such as a VPN, to 1228", (await log.Next()).Message.ToString(), StringComparison.Ordinal);
+        Assert.Contains(
+            "raise the MTU of this machine's interface, such as a VPN, to 1228",
+            (await log.Next()).Message.ToString(),
+            StringComparison.Ordinal);
     }
 
     [Theory]
@@ -63,7 +67,8 @@ public sealed class UnusablePathSpec
 
         failure.Value = SocketError.ConnectionRefused;
         var link = a.Udp.Core.Outbound.Find(b.Address)!;
-        await Eventually.Holds(() => link.Waits.Unavailable?.Message == $"nobody listens at {b.Address}", () => $"{link.Waits.Unavailable}");
+        await Eventually.Holds(
+            () => link.Waits.Unavailable?.Message == $"nobody listens at {b.Address}", () => $"{link.Waits.Unavailable}");
     }
 
     [Fact]
@@ -77,7 +82,8 @@ public sealed class UnusablePathSpec
 
         var why = await Assert.ThrowsAsync<PeerUnavailableException>(() => a.Udp.ConnectAsync(b.Address));
 
-        Assert.Equal((UnavailableReason.NoRoute, $"this machine can't reach {b.Address}: {error.Message}"), (why.Reason, why.Message));
+        Assert.Equal(
+            (UnavailableReason.NoRoute, $"this machine can't reach {b.Address}: {error.Message}"), (why.Reason, why.Message));
     }
 
     private sealed class FailingSocket(IDatagramSocket inner, StrongBox<SocketError> error) : FaultySocket(inner)

@@ -45,7 +45,8 @@ public sealed class CertificateRotationSpec : IDisposable
 
         Assert.Equal(second.Thumbprint, node.Certificate.Thumbprint);
         var line = Assert.Single(_log.Lines);
-        var expected = $"Info: TLS now uses the certificate CN=node (thumbprint {second.Thumbprint[..8]}…) from tls.crt, valid until";
+        var expected =
+            $"Info: TLS now uses the certificate CN=node (thumbprint {second.Thumbprint[..8]}…) from tls.crt, valid until";
         Assert.StartsWith(expected, line, StringComparison.Ordinal);
     }
 

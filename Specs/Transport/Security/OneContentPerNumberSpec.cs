@@ -62,7 +62,8 @@ public sealed class OneContentPerNumberSpec
         {
             if ((datagram[2] & 0x0F) != (int)PacketType.Sealed)
                 return;
-            var key = (BinaryPrimitives.ReadUInt64LittleEndian(datagram[4..]), BinaryPrimitives.ReadUInt64LittleEndian(datagram[12..]));
+            var key =
+                (BinaryPrimitives.ReadUInt64LittleEndian(datagram[4..]), BinaryPrimitives.ReadUInt64LittleEndian(datagram[12..]));
             var content = datagram.ToArray();
             if (!_contents.GetOrAdd(key, content).AsSpan().SequenceEqual(content))
                 Violations.Enqueue($"{key} has two contents");

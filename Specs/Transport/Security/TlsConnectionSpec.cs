@@ -37,7 +37,8 @@ public abstract class TlsConnectionSpec(bool isUnix) : IDisposable
     public async Task A_node_that_checks_host_names_answers_a_client_without_an_advertised_address()
     {
         var settings = Folder.Settings + "\ntls.validate-certificate-hostname = on\n";
-        await using Node client = Node.Start("client", isUnix, settings + "advertise = off"), server = Node.Start("server", isUnix, settings);
+        await using Node client = Node.Start("client", isUnix, settings + "advertise = off"),
+            server = Node.Start("server", isUnix, settings);
         Collector<PeerMessage> inbox = server.Named("inbox"), answers = client.Named("answers");
 
         Assert.Equal(SendResult.Accepted, client.Open(server, "inbox", "answers").TrySend("question"));
@@ -51,7 +52,8 @@ public abstract class TlsConnectionSpec(bool isUnix) : IDisposable
     [InlineData(false, true)]
     public async Task Nodes_with_and_without_TLS_refuse_each_other(bool dialerUsesTls, bool listenerUsesTls)
     {
-        await using Node a = Node.Start("a", isUnix, dialerUsesTls ? Folder.Settings : ""), b = Node.Start("b", isUnix, listenerUsesTls ? Folder.Settings : "");
+        await using Node a = Node.Start("a", isUnix, dialerUsesTls ? Folder.Settings : ""),
+            b = Node.Start("b", isUnix, listenerUsesTls ? Folder.Settings : "");
 
         var why = await Assert.ThrowsAsync<PeerUnavailableException>(() => a.Udp.ConnectAsync(b.Address));
 

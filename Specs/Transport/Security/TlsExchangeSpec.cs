@@ -41,7 +41,8 @@ public sealed class TlsExchangeSpec : IDisposable
 
         await pair.Exchange(question, answer);
 
-        Assert.Equal((question, answer), (Encoding.UTF8.GetString(pair.Listener.Message!), Encoding.UTF8.GetString(pair.Dialer.Message!)));
+        Assert.Equal(
+            (question, answer), (Encoding.UTF8.GetString(pair.Listener.Message!), Encoding.UTF8.GetString(pair.Dialer.Message!)));
         Assert.Equal((null, null), (pair.Dialer.Failure, pair.Listener.Failure));
     }
 

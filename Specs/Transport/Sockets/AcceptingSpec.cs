@@ -16,7 +16,8 @@ public sealed class AcceptingSpec
     [InlineData(SocketError.ConnectionReset)]
     [InlineData(SocketError.ConnectionAborted)]
     [InlineData(SocketError.NotConnected)]
-    public Task A_connection_that_its_client_has_reset_is_skipped(SocketError error) => AssertSkipped(new SocketException((int)error));
+    public Task A_connection_that_its_client_has_reset_is_skipped(SocketError error) =>
+        AssertSkipped(new SocketException((int)error));
 
     [Fact]
     public async Task An_error_of_the_listener_is_passed_on()

@@ -50,7 +50,9 @@ public sealed class AnyAddressSpec : IDisposable
         var answer = new byte[kind == Answer.Datagram ? 100 : (5 * Segment) + 10];
         new Random(1).NextBytes(answer);
         socket.Start(new Answering(socket, path => Send(socket, path, kind, answer)));
-        string[] addresses = bound == "::" ? ["127.0.0.2", "127.0.0.3", "::1", .. LinkLocal()] : ["127.0.0.2", "127.0.0.3", "127.0.0.1"];
+        string[] addresses = bound == "::"
+            ? ["127.0.0.2", "127.0.0.3", "::1", .. LinkLocal()]
+            : ["127.0.0.2", "127.0.0.3", "127.0.0.1"];
         foreach (var address in addresses)
         {
             using var client = Connect(address, socket);
@@ -71,8 +73,11 @@ public sealed class AnyAddressSpec : IDisposable
         socket.Start(answering);
         foreach (var address in new[] { "127.0.0.3", "127.0.0.2" })
         {
-            using var client = UdpSocket.Connect(new IPEndPoint(IPAddress.Parse(address), socket.LocalEndPoint.Port), Buffers, 65_507);
-            Assert.Equal(SocketError.Success, ((IDatagramSocket)client).SendBatch(new byte[10 * Segment], Segment, socket.LocalEndPoint.Serialize(), out _));
+            using var client = UdpSocket.Connect(
+                new IPEndPoint(IPAddress.Parse(address), socket.LocalEndPoint.Port), Buffers, 65_507);
+            Assert.Equal(
+                SocketError.Success,
+                ((IDatagramSocket)client).SendBatch(new byte[10 * Segment], Segment, socket.LocalEndPoint.Serialize(), out _));
             var local = (await answering.Next(10)).Distinct().Single();
             Assert.Equal(new IPAddress(BitConverter.GetBytes((uint)local.First)), IPAddress.Parse(address));
         }
@@ -102,7 +107,9 @@ public sealed class AnyAddressSpec : IDisposable
     public void Sending_from_a_lost_address_fails_but_does_not_disable_segmentation(string bound, string peer, string lost)
     {
         using var socket = UdpSocket.Bind(
-            new IPEndPoint(IPAddress.Parse(bound), 0), Buffers with { SegmentationRefused = (_, error) => Assert.Fail(error.ToString()) }, 65_507);
+            new IPEndPoint(IPAddress.Parse(bound), 0),
+            Buffers with { SegmentationRefused = (_, error) => Assert.Fail(error.ToString()) },
+            65_507);
         using var receiver = Bind(peer);
         var to = receiver.LocalEndPoint.Serialize();
         var bytes = new byte[16];
@@ -112,7 +119,8 @@ public sealed class AnyAddressSpec : IDisposable
         to.Buffer.Span[..to.Size].CopyTo(path.Buffer.Span);
 
         Assert.NotEqual(SocketError.Success, socket.SendTo([1], path));
-        Assert.NotEqual(SocketError.Success, ((IDatagramSocket)socket).SendBatch(new byte[3 * Segment], Segment, path, out var sent));
+        Assert.NotEqual(
+            SocketError.Success, ((IDatagramSocket)socket).SendBatch(new byte[3 * Segment], Segment, path, out var sent));
         Assert.Equal(0, sent);
         Assert.Equal(SocketError.Success, ((IDatagramSocket)socket).SendBatch(new byte[3 * Segment], Segment, to, out sent));
         Assert.Equal(3 * Segment, sent);
@@ -170,7 +178,8 @@ public sealed class AnyAddressSpec : IDisposable
     /// <summary>Answers each datagram along its path, and records its local address.</summary>
     private sealed class Answering(UdpSocket socket, Action<ArrivalPath> answer) : IDatagramHandler
     {
-        private readonly System.Threading.Channels.Channel<LocalAddress> _came = System.Threading.Channels.Channel.CreateUnbounded<LocalAddress>();
+        private readonly System.Threading.Channels.Channel<LocalAddress> _came =
+            System.Threading.Channels.Channel.CreateUnbounded<LocalAddress>();
 
         public async Task<LocalAddress[]> Next(int count)
         {

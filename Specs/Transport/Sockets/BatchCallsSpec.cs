@@ -70,7 +70,9 @@ public sealed class BatchCallsSpec : IDisposable
         (_calls.SegmentError, _calls.RefusedSegment) = (InputOutput, 0);
         for (var i = 0; i < 3; i++)
         {
-            Assert.Equal(SocketError.Success, sender.SendBatch(Bytes(2_500).AsSpan(), i == 0 ? Segment : 10, Address(receiver), out var sent));
+            Assert.Equal(
+                SocketError.Success,
+                sender.SendBatch(Bytes(2_500).AsSpan(), i == 0 ? Segment : 10, Address(receiver), out var sent));
             Assert.Equal(2_500, sent);
         }
         var parts = new DatagramParts();
@@ -80,7 +82,9 @@ public sealed class BatchCallsSpec : IDisposable
         Assert.Equal([SystemErrors.ToSocketError(InputOutput)], _refusals);
         Assert.Equal(1, _calls.Segmented);
         byte[][] small = [.. Bytes(2_500).Chunk(10)];
-        Assert.Equal([.. Bytes(2_500).Chunk(Segment), .. small, .. small, .. Bytes(5_000).Chunk(Segment)], Taken(receiver).Select(d => d.Bytes));
+        Assert.Equal(
+            [.. Bytes(2_500).Chunk(Segment), .. small, .. small, .. Bytes(5_000).Chunk(Segment)],
+            Taken(receiver).Select(d => d.Bytes));
     }
 
     [LinuxSocketFact]
@@ -155,7 +159,8 @@ public sealed class BatchCallsSpec : IDisposable
     public void One_call_receives_datagrams_of_several_senders_with_their_sources()
     {
         var receiver = Bind(IPAddress.Any);
-        LinuxUdpSocket[] senders = [.. Enumerable.Range(0, 5).Select(i => Connect(receiver, IPAddress.Parse("127.0.0." + (i + 1))))];
+        LinuxUdpSocket[] senders =
+            [.. Enumerable.Range(0, 5).Select(i => Connect(receiver, IPAddress.Parse("127.0.0." + (i + 1))))];
         var expected = new List<(byte[] Bytes, int Port, LocalAddress Local)>();
         for (var i = 0; i < 40; i++)
         {
@@ -168,7 +173,8 @@ public sealed class BatchCallsSpec : IDisposable
         }
         var taken = Taken(receiver);
 
-        Assert.Equal(expected, taken, (a, b) => a.Bytes.AsSpan().SequenceEqual(b.Bytes) && (a.Port, a.Local) == (b.Port, b.Local));
+        Assert.Equal(
+            expected, taken, (a, b) => a.Bytes.AsSpan().SequenceEqual(b.Bytes) && (a.Port, a.Local) == (b.Port, b.Local));
         Assert.Equal(40, _calls.Counts.Sum());
         Assert.Equal(BatchReceiver.MaximumBatches, _calls.Counts.Max());
         Assert.InRange(_calls.Counts.Count, 5, 14);
@@ -241,7 +247,9 @@ public sealed class BatchCallsSpec : IDisposable
         const int Sent = 400;
         var overflows = new List<long>();
         var receiver = Made((LinuxUdpSocket)UdpSocket.Bind(
-            new IPEndPoint(OwnLoopback.Address, 0), Buffers(_calls) with { Receive = 64 * 1024, Overflowed = overflows.Add }, 65_507));
+            new IPEndPoint(OwnLoopback.Address, 0),
+            Buffers(_calls) with { Receive = 64 * 1024, Overflowed = overflows.Add },
+            65_507));
         IDatagramSocket sender = Connect(receiver);
         var received = 0;
         for (var round = 0; round < 2; round++)
@@ -292,7 +300,8 @@ public sealed class BatchCallsSpec : IDisposable
     }
 
     private LinuxUdpSocket Bind(IPAddress? address = null) =>
-        Made((LinuxUdpSocket)UdpSocket.Bind(new IPEndPoint(address ?? OwnLoopback.Address, 0), Buffers(SystemCalls.Instance), 65_507));
+        Made((LinuxUdpSocket)UdpSocket.Bind(
+            new IPEndPoint(address ?? OwnLoopback.Address, 0), Buffers(SystemCalls.Instance), 65_507));
 
     private LinuxUdpSocket Connect(LinuxUdpSocket to, SystemCalls? calls = null) => Connect(to, OwnLoopback.Address, calls);
 
@@ -306,7 +315,12 @@ public sealed class BatchCallsSpec : IDisposable
     }
 
     private SocketBuffers Buffers(SystemCalls calls) =>
-        new(1 << 20, 1 << 20, Clamped: null, new NoPoller()) { Pool = _pool, Calls = calls, SegmentationRefused = (_, error) => _refusals.Add(error) };
+        new(1 << 20, 1 << 20, Clamped: null, new NoPoller())
+        {
+            Pool = _pool,
+            Calls = calls,
+            SegmentationRefused = (_, error) => _refusals.Add(error),
+        };
 
     /// <summary>Does nothing, because the spec calls Drain.</summary>
     private sealed class NoPoller : ISocketPoller
@@ -325,9 +339,11 @@ public sealed class BatchCallsSpec : IDisposable
     {
         private int _left = count;
 
-        public override int SendMessage(System.Runtime.InteropServices.SafeHandle socket, in LibC.MessageHeader message) => -InputOutput;
+        public override int SendMessage(System.Runtime.InteropServices.SafeHandle socket, in LibC.MessageHeader message) =>
+            -InputOutput;
 
-        public override int SendMessages(System.Runtime.InteropServices.SafeHandle socket, LibC.MultiMessageHeader* messages, uint count)
+        public override int SendMessages(
+            System.Runtime.InteropServices.SafeHandle socket, LibC.MultiMessageHeader* messages, uint count)
         {
             if (_left == 0)
                 return -error;
@@ -351,7 +367,8 @@ public sealed class BatchCallsSpec : IDisposable
                 Assert.InRange(memory.OffsetOf(datagram), 0, ReceiveBuffer.Size - datagram.Length);
             if (OwnLoopback.IsStray(datagram))
                 return;
-            Datagrams.Add((datagram.ToArray(), (source.Buffer.Span[2] << 8) | source.Buffer.Span[3], PathAddress.LocalOf(source)));
+            Datagrams.Add(
+                (datagram.ToArray(), (source.Buffer.Span[2] << 8) | source.Buffer.Span[3], PathAddress.LocalOf(source)));
         }
 
         public void OnBatchEnd()

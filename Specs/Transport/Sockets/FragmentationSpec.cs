@@ -3,7 +3,9 @@ using ActorUdp.Sockets;
 
 namespace ActorUdp.Specs.Transport.Sockets;
 
-/// <summary>The search for the largest datagram needs sockets that don't fragment. <c>./actorudp platforms</c> runs this on Windows, too.</summary>
+/// <summary>
+/// The search for the largest datagram needs sockets that don't fragment. <c>./actorudp platforms</c> runs this on Windows, too.
+/// </summary>
 public sealed class FragmentationSpec
 {
     // IP_MTU_DISCOVER in linux/in.h, and its value IP_PMTUDISC_PROBE.

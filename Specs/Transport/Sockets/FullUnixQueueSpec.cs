@@ -3,7 +3,9 @@ using ActorUdp.Sockets;
 
 namespace ActorUdp.Specs.Transport.Sockets;
 
-/// <summary>Counts the waits of a thread. It runs alone, because other specs make the thread wait for locks of the runtime and of qemu.</summary>
+/// <summary>
+/// Counts the waits of a thread. It runs alone, because other specs make the thread wait for locks of the runtime and of qemu.
+/// </summary>
 [CollectionDefinition(nameof(FullUnixQueueSpec), DisableParallelization = true)]
 [Collection(nameof(FullUnixQueueSpec))]
 public sealed class FullUnixQueueSpec : IDisposable

@@ -17,12 +17,14 @@ public sealed class HostNamesSpec
     [InlineData("10.0.0.1 fd00::1", V6, "fd00::1")]
     [InlineData("169.254.3.4", V4, "169.254.3.4")]
     [InlineData("fd00::1", V4, "fd00::1")]
-    public async Task A_link_local_address_is_only_used_if_there_is_no_other(string addresses, AddressFamily family, string expected)
+    public async Task A_link_local_address_is_only_used_if_there_is_no_other(
+        string addresses, AddressFamily family, string expected)
     {
         IPAddress[] known = [.. addresses.Split(' ').Select(IPAddress.Parse)];
         var network = new FaultyNetwork { Names = _ => Task.FromResult(known) };
 
-        var first = await HostNames.Resolve(network, family, new PeerAddress("peer.test", 1), current: null, avoidsCurrent: false);
+        var first = await HostNames.Resolve(
+            network, family, new PeerAddress("peer.test", 1), current: null, avoidsCurrent: false);
 
         Assert.Equal(IPAddress.Parse(expected), first.EndPoint.Address);
         Assert.Equal(first.EndPoint.Address, HostNames.Prefer(known, family));
@@ -65,9 +67,11 @@ public sealed class HostNamesSpec
     [InlineData("on", "::1")]
     public async Task A_node_listens_at_the_address_that_dns_use_ipv6_selects(string isV6, string expected)
     {
-        var network = new FaultyNetwork { Names = _ => Task.FromResult<IPAddress[]>([IPAddress.Loopback, IPAddress.IPv6Loopback]) };
+        var network =
+            new FaultyNetwork { Names = _ => Task.FromResult<IPAddress[]>([IPAddress.Loopback, IPAddress.IPv6Loopback]) };
 
-        await using var node = Node.Start("node", network, $"hostname = peer.test }}\nakka.remote.dot-netty.tcp {{ dns-use-ipv6 = {isV6}");
+        await using var node = Node.Start(
+            "node", network, $"hostname = peer.test }}\nakka.remote.dot-netty.tcp {{ dns-use-ipv6 = {isV6}");
 
         Assert.Equal(IPAddress.Parse(expected), node.EndPoint.Address);
     }

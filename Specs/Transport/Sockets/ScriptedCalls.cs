@@ -47,10 +47,14 @@ internal sealed unsafe class ScriptedCalls : SystemCalls
     }
 
     public override int SendMessages(SafeHandle socket, MultiMessageHeader* messages, uint count) =>
-        BatchError != 0 ? Refuse() : Errors.TryDequeue(out var error) ? -error : Counted(base.SendMessages(socket, messages, Math.Min(count, (uint)MaximumMessages)));
+        BatchError != 0 ? Refuse()
+        : Errors.TryDequeue(out var error) ? -error
+        : Counted(base.SendMessages(socket, messages, Math.Min(count, (uint)MaximumMessages)));
 
     public override int ReceiveMessages(SafeHandle socket, MultiMessageHeader* messages, uint count) =>
-        BatchError != 0 ? Refuse() : Errors.TryDequeue(out var error) ? -error : Counted(base.ReceiveMessages(socket, messages, Math.Min(count, (uint)MaximumMessages)));
+        BatchError != 0 ? Refuse()
+        : Errors.TryDequeue(out var error) ? -error
+        : Counted(base.ReceiveMessages(socket, messages, Math.Min(count, (uint)MaximumMessages)));
 
     protected override int ErrorWithoutSocket(bool sends) => BatchError != 0 ? BatchError : base.ErrorWithoutSocket(sends);
 

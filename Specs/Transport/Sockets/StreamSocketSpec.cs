@@ -92,11 +92,15 @@ public sealed class StreamSocketSpec : IAsyncLifetime
             {
                 var other = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
                 await other.ConnectAsync(listener.LocalEndPoint!);
-                floods.Add(new Flood(other, new TcpDatagramSocket(await Accepting.NextAsync(listener), _pool, TimeProvider.System, _timeLimit, _timeLimit)));
+                floods.Add(new Flood(
+                    other,
+                    new TcpDatagramSocket(
+                        await Accepting.NextAsync(listener), _pool, TimeProvider.System, _timeLimit, _timeLimit)));
             }
             floods.ForEach(flood => flood.Start());
 
-            await Eventually.Holds(() => floods.TrueForAll(f => f.Batches >= 3), () => $"{floods.Count(f => f.Batches < 3)} connections wait.");
+            await Eventually.Holds(
+                () => floods.TrueForAll(f => f.Batches >= 3), () => $"{floods.Count(f => f.Batches < 3)} connections wait.");
         }
         finally
         {
@@ -169,7 +173,8 @@ public sealed class StreamSocketSpec : IAsyncLifetime
 
         public Task Stopped => _stopped.Task;
 
-        public void OnDatagram(ReadOnlySpan<byte> datagram, SocketAddress source, ReceiveBuffer? memory) => Sizes = [.. Sizes, datagram.Length];
+        public void OnDatagram(ReadOnlySpan<byte> datagram, SocketAddress source, ReceiveBuffer? memory) =>
+            Sizes = [.. Sizes, datagram.Length];
 
         public void OnBatchEnd()
         {

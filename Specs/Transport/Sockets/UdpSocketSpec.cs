@@ -75,7 +75,8 @@ public sealed class UdpSocketSpec : IDisposable
         {
             var parts = new DatagramParts();
             var torn = Torn(batch, parts, [(20, 9_000), (9_100, 30_000), (41_000, 18_996)]);
-            Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendBatch(torn, parts, segment, Address(receiver), out var sent));
+            Assert.Equal(
+                SocketError.Success, ((IDatagramSocket)sender).SendBatch(torn, parts, segment, Address(receiver), out var sent));
             Assert.Equal(batch.Length, sent);
         }
         foreach (var datagram in Cut(batch, 60_000).Concat(Cut(batch, 25_000)))
@@ -94,7 +95,8 @@ public sealed class UdpSocketSpec : IDisposable
         var parts = new DatagramParts();
         var torn = Torn(batch, parts, [(100, 12_000)]);
 
-        Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendBatch(torn, parts, 9_000, Address(receiver), out var sent));
+        Assert.Equal(
+            SocketError.Success, ((IDatagramSocket)sender).SendBatch(torn, parts, 9_000, Address(receiver), out var sent));
 
         Assert.Equal(batch.Length, sent);
         foreach (var datagram in Cut(batch, 9_000))
@@ -113,7 +115,8 @@ public sealed class UdpSocketSpec : IDisposable
 
         var sent = 0;
         SocketError error;
-        while ((error = ((IDatagramSocket)sender).SendBatch(batch.AsSpan(sent), Segment, Address(receiver), out var accepted)) == SocketError.WouldBlock)
+        while ((error = ((IDatagramSocket)sender).SendBatch(batch.AsSpan(sent), Segment, Address(receiver), out var accepted))
+            == SocketError.WouldBlock)
         {
             // A unix socket has room for only ten datagrams.
             sent += accepted;
@@ -273,10 +276,12 @@ public sealed class UdpSocketSpec : IDisposable
             : ["prot-unreachable", "admin-prohibited", "host-prohibited", "net-prohibited", "port-unreachable"];
 
         // The firewall recognizes datagrams by their length, which includes the header.
-        var rules = string.Join('\n', kinds.Select((kind, i) => $"udp length {8 + i} reject with {(isV6 ? "icmpv6" : "icmp")} {kind}"));
+        var rules = string.Join(
+            '\n', kinds.Select((kind, i) => $"udp length {8 + i} reject with {(isV6 ? "icmpv6" : "icmp")} {kind}"));
         (var receiver, var sender) = OwnNetwork.Open(rules, () =>
         {
-            var bound = UdpSocket.Bind(new IPEndPoint(isV6 ? IPAddress.IPv6Loopback : IPAddress.Loopback, 0), Buffers(batches), 65_507);
+            var bound = UdpSocket.Bind(
+                new IPEndPoint(isV6 ? IPAddress.IPv6Loopback : IPAddress.Loopback, 0), Buffers(batches), 65_507);
             return (bound, UdpSocket.Connect(bound.LocalEndPoint, Buffers(batches), 65_507));
         });
         using (receiver)
@@ -300,8 +305,10 @@ public sealed class UdpSocketSpec : IDisposable
     public async Task IPv6_and_dual_mode_work_too(bool batches)
     {
         using var receiver = UdpSocket.Bind(new IPEndPoint(IPAddress.IPv6Any, 0), Buffers(batches), 65_507);
-        using var six = UdpSocket.Connect(new IPEndPoint(IPAddress.IPv6Loopback, receiver.LocalEndPoint.Port), Buffers(batches), 65_507);
-        using var four = UdpSocket.Connect(new IPEndPoint(IPAddress.Loopback, receiver.LocalEndPoint.Port), Buffers(batches), 65_507);
+        using var six = UdpSocket.Connect(
+            new IPEndPoint(IPAddress.IPv6Loopback, receiver.LocalEndPoint.Port), Buffers(batches), 65_507);
+        using var four = UdpSocket.Connect(
+            new IPEndPoint(IPAddress.Loopback, receiver.LocalEndPoint.Port), Buffers(batches), 65_507);
         var recorder = Recorder.On(receiver);
 
         ((IDatagramSocket)six).SendBatch(Bytes(2_100), 1_000, Address(receiver), out _);
@@ -324,7 +331,8 @@ public sealed class UdpSocketSpec : IDisposable
         var recorder = Recorder.On(receiver);
 
         Assert.Equal(SocketError.MessageSize, sender.SendTo(Bytes(65_508), Address(receiver)));
-        Assert.Equal(SocketError.MessageSize, ((IDatagramSocket)sender).SendBatch(Bytes(65_508), 65_508, Address(receiver), out var sent));
+        Assert.Equal(
+            SocketError.MessageSize, ((IDatagramSocket)sender).SendBatch(Bytes(65_508), 65_508, Address(receiver), out var sent));
         Assert.Equal(0, sent);
         Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendBatch(Bytes(300), 100, Address(receiver), out sent));
 
@@ -365,7 +373,8 @@ public sealed class UdpSocketSpec : IDisposable
         sender.Socket.SetRawSocketOption(1, NoChecksum, BitConverter.GetBytes(1));
         for (var i = 0; i < 3; i++)
         {
-            Assert.Equal(SocketError.Success, ((IDatagramSocket)sender).SendBatch(Bytes(2_500), 1_000, Address(receiver), out var sent));
+            Assert.Equal(
+                SocketError.Success, ((IDatagramSocket)sender).SendBatch(Bytes(2_500), 1_000, Address(receiver), out var sent));
             Assert.Equal(2_500, sent);
         }
         for (var i = 0; i < 3; i++)
@@ -389,7 +398,8 @@ public sealed class UdpSocketSpec : IDisposable
         Assert.Equal(SocketError.OperationAborted, ((IDatagramSocket)socket).SendBatch(Bytes(3_000), 1_000, address, out _));
     }
 
-    private static IPEndPoint Any(bool isUnix) => Node.NewAddress(isUnix).UnixPath is { } path ? new UnixEndPoint(path) : _anyPort;
+    private static IPEndPoint Any(bool isUnix) =>
+        Node.NewAddress(isUnix).UnixPath is { } path ? new UnixEndPoint(path) : _anyPort;
 
     private SocketBuffers Buffers(bool batches) => new(1 << 20, 1 << 20, Clamped: null, batches ? _thread.Poller : null);
 

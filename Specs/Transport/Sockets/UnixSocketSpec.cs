@@ -76,7 +76,8 @@ public sealed class UnixSocketSpec : IDisposable
         streams.Listen();
         await using var client = Node.Start("client");
 
-        var error = await Assert.ThrowsAsync<PeerUnavailableException>(() => client.Udp.ConnectAsync($"unix:{_folder["streams"]}"));
+        var error = await Assert.ThrowsAsync<PeerUnavailableException>(
+            () => client.Udp.ConnectAsync($"unix:{_folder["streams"]}"));
 
         Assert.Equal(UnavailableReason.Refused, error.Reason);
     }

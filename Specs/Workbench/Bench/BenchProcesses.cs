@@ -5,13 +5,17 @@ using ActorUdp.Workbench.Bench.Remote;
 
 namespace ActorUdp.Specs.Workbench.Bench;
 
-/// <summary>The specs of benches share their processes, because starting them and compiling their code takes most of the time.</summary>
+/// <summary>
+/// The specs of benches share their processes, because starting them and compiling their code takes most of the time.
+/// </summary>
 [CollectionDefinition(Collection)]
 public sealed class BenchProcesses : IAsyncLifetime, ICollectionFixture<BenchProcesses>
 {
     public const string Collection = "bench processes";
 
-    /// <summary>A tiny run between Akka's actors. With the usual window, delivering the rest would take much longer than the run.</summary>
+    /// <summary>
+    /// A tiny run between Akka's actors. With the usual window, delivering the rest would take much longer than the run.
+    /// </summary>
     internal static BenchOptions TinyRemote { get; } = RemoteBench.Defaults with
     {
         Runs = 1,
@@ -41,8 +45,11 @@ public sealed class BenchProcesses : IAsyncLifetime, ICollectionFixture<BenchPro
         },
     };
 
-    /// <summary>Returns the part with fewer requests for each client, for the same reason as in <see cref="TinyRemote"/>.</summary>
-    internal static RecordPart Tiny(RecordPart part) => part with { Options = options => part.Options(options) with { UnderWay = 3 } };
+    /// <summary>
+    /// Returns the part with fewer requests for each client, for the same reason as in <see cref="TinyRemote"/>.
+    /// </summary>
+    internal static RecordPart Tiny(RecordPart part) =>
+        part with { Options = options => part.Options(options) with { UnderWay = 3 } };
 
     public Task InitializeAsync() => Task.CompletedTask;
 

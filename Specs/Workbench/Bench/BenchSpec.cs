@@ -161,7 +161,8 @@ public class BenchSpec(BenchProcesses processes)
         using var ended = new CancellationTokenSource(TimeSpan.FromMilliseconds(1_500));
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => BenchRun.RunAsync(run => run.MeasureAsync(_tiny with { Time = TimeSpan.FromMinutes(5) }), SilentProgress.Instance, ended.Token));
+            () => BenchRun.RunAsync(
+                run => run.MeasureAsync(_tiny with { Time = TimeSpan.FromMinutes(5) }), SilentProgress.Instance, ended.Token));
     }
 
     private async Task<JsonObject> Run(BenchOptions options)

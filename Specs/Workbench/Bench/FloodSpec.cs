@@ -28,7 +28,8 @@ public sealed class FloodSpec(BenchProcesses processes) : IDisposable
         // Few enough that the node can answer all.
         var flood = attacker.FloodAsync(TimeSpan.FromMinutes(2), rate: 20, end.Token);
 
-        SecureExchangeProblem[] problems = [SecureExchangeProblem.Incomplete, SecureExchangeProblem.NoAgreement, SecureExchangeProblem.Untrusted];
+        SecureExchangeProblem[] problems =
+            [SecureExchangeProblem.Incomplete, SecureExchangeProblem.NoAgreement, SecureExchangeProblem.Untrusted];
         await Eventually.Holds(
             () => problems.All(problem => node.Transport.Counters.Of(problem) > 0),
             () => string.Join(", ", problems.Select(problem => $"{problem}: {node.Transport.Counters.Of(problem)}")));

@@ -49,7 +49,8 @@ public class PeersSpec
     {
         var options = _tiny with { Kind = BenchKind.Replicas, Interval = TimeSpan.FromMilliseconds(5) };
 
-        var json = (await StreamBench.RunAsync(options, 1, files: 300, 0, SilentProgress.Instance, CancellationToken.None)).ToJson();
+        var json =
+            (await StreamBench.RunAsync(options, 1, files: 300, 0, SilentProgress.Instance, CancellationToken.None)).ToJson();
 
         Assert.All(json["subjects"]!.AsArray(), subject => Assert.True((double)subject!["megabytesPerSecond"]! > 0));
         Assert.All(json["subjects"]!.AsArray(), subject => Assert.True((double)subject!["megabytesPerSecondOfManyFiles"]! > 0));

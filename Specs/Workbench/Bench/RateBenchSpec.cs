@@ -18,7 +18,12 @@ public class RateBenchSpec(BenchProcesses processes)
     public async Task A_late_sender_counts_as_latency()
     {
         // All were due between 2 and 1 s ago.
-        var timetable = new JsonObject { ["start"] = Stopwatch.GetTimestamp() - (2 * Stopwatch.Frequency), ["rate"] = 100L, ["count"] = 100L };
+        var timetable = new JsonObject
+        {
+            ["start"] = Stopwatch.GetTimestamp() - (2 * Stopwatch.Frequency),
+            ["rate"] = 100L,
+            ["count"] = 100L,
+        };
         var arrived = Timetable.ExpectAsync(timetable);
         await Timetable.SendAsync(timetable, Timetable.Arrive);
         var figures = await arrived;
@@ -41,10 +46,14 @@ public class RateBenchSpec(BenchProcesses processes)
 
         var everyday = new EverydayReport(tiny, [new(200, "ActorUdp", 900, 2.6, 9, 2.3, 600, 500, 1_500)]);
 
-        var page = new ComparePage(WebSettings.Describe(), records, latency, everyday, [idle, idle], crashes, restarts, replacements).ToMarkdown();
+        var page = new ComparePage(
+            WebSettings.Describe(), records, latency, everyday, [idle, idle], crashes, restarts, replacements)
+            .ToMarkdown();
 
         Assert.Matches(@"\| Sharding: 20 callers get lists of 200 records( \|[^|]+ µs){3} \| [\d.]+ × \|", page);
-        Assert.Equal([Subject.AkkaUdp, Subject.Akka, Subject.Orleans], latency.Results.Where(r => r.Rate == latency.Half).Select(r => r.Transport));
+        Assert.Equal(
+            [Subject.AkkaUdp, Subject.Akka, Subject.Orleans],
+            latency.Results.Where(r => r.Rate == latency.Half).Select(r => r.Transport));
         Assert.DoesNotContain(latency.Results, r => r.Transport == Subject.Akka && r.Rate > 2 * latency.Half);
         Assert.All(latency.Results, r => Assert.Equal(Math.Max((long)(r.Rate * tiny.Time.TotalSeconds), 1), r.Medians.Count));
         Assert.Contains("<svg", latency.Draw().ToSvg(), StringComparison.Ordinal);

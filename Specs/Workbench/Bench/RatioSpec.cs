@@ -21,6 +21,7 @@ public class RatioSpec
         var spread = Math.Sqrt(ratios.Average(ratio => Math.Pow(ratio.Value - 1, 2)));
         Assert.InRange(ratios.Average(ratio => ratio.Error!.Value) / spread, 0.9, 1.1);
 
-        double[] Runs() => [.. Enumerable.Range(0, 80 / alike).SelectMany(_ => Enumerable.Repeat(1 + random.NextDouble(), alike))];
+        double[] Runs() =>
+            [.. Enumerable.Range(0, 80 / alike).SelectMany(_ => Enumerable.Repeat(1 + random.NextDouble(), alike))];
     }
 }

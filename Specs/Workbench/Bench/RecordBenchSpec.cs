@@ -20,7 +20,8 @@ public class RecordBenchSpec(BenchProcesses processes)
     {
         var format = MessageFormat.Of(name);
         var message = format.Create(OrderNumber.Of(entity: 5));
-        var system = ActorSystem.Create("formats", ConfigurationFactory.ParseString("akka { loglevel = ERROR, stdout-loglevel = OFF }\n" + format.Hocon));
+        var system = ActorSystem.Create(
+            "formats", ConfigurationFactory.ParseString("akka { loglevel = ERROR, stdout-loglevel = OFF }\n" + format.Hocon));
         try
         {
             var serializer = system.Serialization.FindSerializerFor(message);
@@ -48,7 +49,10 @@ public class RecordBenchSpec(BenchProcesses processes)
 
     [Fact]
     public void A_damaged_order_is_reported() =>
-        Assert.Contains("Atlantis", OrderNumber.Check(Order.Create(OrderNumber.Of(0, isLast: true)) with { City = "Atlantis" }), StringComparison.Ordinal);
+        Assert.Contains(
+            "Atlantis",
+            OrderNumber.Check(Order.Create(OrderNumber.Of(0, isLast: true)) with { City = "Atlantis" }),
+            StringComparison.Ordinal);
 
     [Fact]
     public void The_total_of_arrivals_includes_earlier_runs()
@@ -67,7 +71,9 @@ public class RecordBenchSpec(BenchProcesses processes)
         var results = await Run("memorypack", ["one-way", "envelope"]);
 
         Assert.Equal(4, results.Length);
-        Assert.All(results.Where(r => (string?)r["transport"] == "ActorUdp"), r => Assert.True((double)r["ratios"]!["DotNetty"]! > 0, r.ToString()));
+        Assert.All(
+            results.Where(r => (string?)r["transport"] == "ActorUdp"),
+            r => Assert.True((double)r["ratios"]!["DotNetty"]! > 0, r.ToString()));
     }
 
     [Fact]

@@ -17,7 +17,9 @@ public class RemoteBenchSpec(BenchProcesses processes)
 
         JsonNode[] results = [.. ((JsonArray)json["results"]!).OfType<JsonNode>()];
         Assert.Equal(9, results.Length);
-        Assert.All(results, r => Assert.True((double)r["udp"]! > 0 && (double)r["tcp"]! > 0 && (double)r["dotNetty"]! > 0, json.ToString()));
+        Assert.All(
+            results,
+            r => Assert.True((double)r["udp"]! > 0 && (double)r["tcp"]! > 0 && (double)r["dotNetty"]! > 0, json.ToString()));
         Assert.NotNull(json["oneWay"]!["ratios"]!["akka-udp/akka"]);
         Assert.Single((JsonArray)json["pingPong"]!["akka-udp/30"]!);
     }

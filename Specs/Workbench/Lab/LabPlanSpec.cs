@@ -20,7 +20,8 @@ public class LabPlanSpec
         IEnumerable<ToolCall> all = [.. plan.Build(), .. plan.Join(), plan.Cut(), plan.Heal(), .. plan.Remove()];
 
         Assert.All(all, tool => Assert.True(
-            Inside(tool).StartsWith("aulab-4711-", StringComparison.Ordinal), $"`{tool}` is not bound to a namespace of the lab"));
+            Inside(tool).StartsWith("aulab-4711-", StringComparison.Ordinal),
+            $"`{tool}` is not bound to a namespace of the lab"));
     }
 
     [Fact]

@@ -7,7 +7,8 @@ public class PathReportSpec
     [Fact]
     public void Figures_are_medians_over_the_runs()
     {
-        var figures = TransportFigures.Of([Run(70, p99: 9, recovery: 300), Run(10, p99: 5, recovery: 100), Run(50, p99: 70, recovery: 200)]);
+        var figures = TransportFigures.Of(
+            [Run(70, p99: 9, recovery: 300), Run(10, p99: 5, recovery: 100), Run(50, p99: 70, recovery: 200)]);
 
         Assert.Equal(50, figures.GoodputBitsPerSecond);
         Assert.Equal(9, figures.Pings[0].BesideBulk.P99Ms);

@@ -91,9 +91,12 @@ public sealed class ComparisonSpec
     public void The_same_fault_may_hit_another_step_each_time()
     {
         var restarts = _scenario with { Steps = [_scenario.Steps[0], _scenario.Steps[0]] };
-        IReadOnlyList<Outcome> first = [_notAnswered, _answered], second = [_answered, _notAnswered], none = [_answered, _answered];
+        IReadOnlyList<Outcome> first = [_notAnswered, _answered], second = [_answered, _notAnswered],
+            none = [_answered, _answered];
 
-        Assert.Equal(3, Assert.Single(Comparison.Find(restarts, [first, second, none, first, none], [none, none, none, none, none])).Times);
+        Assert.Equal(
+            3,
+            Assert.Single(Comparison.Find(restarts, [first, second, none, first, none], [none, none, none, none, none])).Times);
     }
 
     [Fact]
@@ -103,7 +106,10 @@ public sealed class ComparisonSpec
         IReadOnlyList<Outcome>[] actorUdp = [[_notAnswered, _answered]];
 
         Assert.False(Comparison.IsSuspicious(restarts, actorUdp[0], [[_answered, _notAnswered]]));
-        Assert.True(Comparison.IsSuspicious(restarts with { Steps = [_scenario.Steps[0], new Step("B", Act.Ask, "A", "text")] }, actorUdp[0], [[_answered, _notAnswered]]));
+        Assert.True(Comparison.IsSuspicious(
+            restarts with { Steps = [_scenario.Steps[0], new Step("B", Act.Ask, "A", "text")] },
+            actorUdp[0],
+            [[_answered, _notAnswered]]));
     }
 
     private static IReadOnlyList<IReadOnlyList<Outcome>> Runs(int failures, int count = Comparison.Repeats) =>

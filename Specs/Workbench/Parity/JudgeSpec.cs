@@ -94,7 +94,8 @@ public sealed class JudgeSpec
     {
         var comparison = new Comparison([Run(ours)], [Run("timeouts=99")]);
 
-        var sorted = SortedFaults.Of([.. comparison.AgainstAkka()], comparison, [KnownCell.Parse("*/crash timeouts*1.5: a reason")]);
+        var sorted = SortedFaults.Of(
+            [.. comparison.AgainstAkka()], comparison, [KnownCell.Parse("*/crash timeouts*1.5: a reason")]);
 
         Assert.Equal(remaining, Names(sorted.Faults));
     }
@@ -107,7 +108,8 @@ public sealed class JudgeSpec
     [Theory]
     [InlineData("timeouts")]
     [InlineData("timeouts*Infinity")]
-    public void An_excuse_needs_a_limit(string outcome) => Assert.Throws<FormatException>(() => KnownCell.Parse($"*/crash {outcome}: a reason"));
+    public void An_excuse_needs_a_limit(string outcome) =>
+        Assert.Throws<FormatException>(() => KnownCell.Parse($"*/crash {outcome}: a reason"));
 
     [Fact]
     public void A_gain_over_Akka_does_not_excuse_a_step_back()
@@ -127,6 +129,7 @@ public sealed class JudgeSpec
 
     private static Figures Run(string text) => Figures.Of(text.Split(' ', StringSplitOptions.RemoveEmptyEntries)
         .Select(figure => figure.Split('='))
-        .ToDictionary(parts => Outcomes.Parse(parts[0]), parts => double.Parse(parts[1], System.Globalization.CultureInfo.InvariantCulture))
+        .ToDictionary(
+            parts => Outcomes.Parse(parts[0]), parts => double.Parse(parts[1], System.Globalization.CultureInfo.InvariantCulture))
         .GetValueOrDefault);
 }

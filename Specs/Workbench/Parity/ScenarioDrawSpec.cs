@@ -9,7 +9,8 @@ public sealed class ScenarioDrawSpec
 
     [Fact]
     public void A_seed_determines_the_scenario() =>
-        Assert.All(_scenarios.Take(100), scenario => Assert.Equal(scenario.ToString(), ScenarioDraw.Draw(scenario.Seed).ToString()));
+        Assert.All(
+            _scenarios.Take(100), scenario => Assert.Equal(scenario.ToString(), ScenarioDraw.Draw(scenario.Seed).ToString()));
 
     [Fact]
     public void Everything_that_a_node_can_do_occurs() =>

@@ -20,7 +20,8 @@ public sealed class GrowthRuleSpec
         Assert.False(growth!.Excessive, growth.ToString());
 
         // The saw-tooth curve of a heap, after a start that takes a tenth of the run.
-        static double Value(int i, Random random) => (Math.Min(i, 120) / 2.0 * MiB) + (i % 40 / 10.0 * MiB) + (random.NextDouble() * 8 * MiB);
+        static double Value(int i, Random random) =>
+            (Math.Min(i, 120) / 2.0 * MiB) + (i % 40 / 10.0 * MiB) + (random.NextDouble() * 8 * MiB);
     }
 
     [Theory]
@@ -31,7 +32,8 @@ public sealed class GrowthRuleSpec
     {
         var random = new Random(seed);
         var growth = Judge(1_200, i =>
-            ((60 + (i * mibPerSecond)) * MiB) + (i % 40 / 10.0 * MiB) + (random.NextDouble() * 8 * MiB) + (random.Next(5) == 0 ? 200 * MiB * random.NextDouble() : 0));
+            ((60 + (i * mibPerSecond)) * MiB) + (i % 40 / 10.0 * MiB) + (random.NextDouble() * 8 * MiB)
+            + (random.Next(5) == 0 ? 200 * MiB * random.NextDouble() : 0));
 
         Assert.True(growth!.Excessive, growth.ToString());
     }
@@ -48,7 +50,8 @@ public sealed class GrowthRuleSpec
     [Fact]
     public void What_faults_do_is_left_out()
     {
-        var samples = Enumerable.Range(0, 400).Select(i => ((double)i, i % 2 == 0 ? 60 * MiB : (60 + i) * MiB, i % 2 == 0)).ToList();
+        var samples =
+            Enumerable.Range(0, 400).Select(i => ((double)i, i % 2 == 0 ? 60 * MiB : (60 + i) * MiB, i % 2 == 0)).ToList();
 
         var growth = GrowthRule.Judge(_memory, samples);
 
@@ -59,7 +62,8 @@ public sealed class GrowthRuleSpec
     [Fact]
     public void A_leak_of_handles_is_seen_though_it_comes_in_steps()
     {
-        var growth = GrowthRule.Judge(new GrowthBound("handles", 10, 0.1), [.. Enumerable.Range(0, 600).Select(i => ((double)i, 100.0 + (i / 12), true))]);
+        var growth = GrowthRule.Judge(
+            new GrowthBound("handles", 10, 0.1), [.. Enumerable.Range(0, 600).Select(i => ((double)i, 100.0 + (i / 12), true))]);
 
         Assert.True(growth!.Excessive, growth.ToString());
     }

@@ -22,7 +22,8 @@ public sealed class NumberLedgerSpec : IDisposable
     [InlineData(1, 6, 1, 1, 1, 1, 2, 2, 5, 4, 6)]
     [InlineData(2, 4, 0, 0, 2, 4, 2, 3)]
     [InlineData(1, 3, 0, 2, 0, 1, 2, 3, 3, 1)]
-    public void Loss_duplicates_and_disorder_are_told_apart(int lowest, int highest, int missing, int duplicated, int disordered, params int[] numbers)
+    public void Loss_duplicates_and_disorder_are_told_apart(
+        int lowest, int highest, int missing, int duplicated, int disordered, params int[] numbers)
     {
         foreach (var number in numbers)
             Receive(_stream, number);

@@ -96,7 +96,8 @@ public sealed class SoakAccountsSpec : IDisposable
         return sender;
     }
 
-    private void Receives(int incarnation, int first, int last) => Receives(incarnation, [.. Enumerable.Range(first, last - first + 1)]);
+    private void Receives(int incarnation, int first, int last) =>
+        Receives(incarnation, [.. Enumerable.Range(first, last - first + 1)]);
 
     private void Receives(int incarnation, params int[] numbers)
     {

@@ -3,8 +3,8 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote.HandOff;
 
 /// <summary>
-/// Runs the <see cref="Leave{TActor}"/> within Akka's coordinated shutdown. Its waits for actors have phases of their own, so they
-/// take nothing from the time that Akka gives actors to stop. Thread-safe.
+/// Runs the <see cref="Leave{TActor}"/> within Akka's coordinated shutdown. Its waits for actors have phases of their own, so
+/// they take nothing from the time that Akka gives actors to stop. Thread-safe.
 /// </summary>
 internal sealed class Departure(LocalNode local, Leave<IActorRef> leave)
 {

@@ -1,8 +1,8 @@
 namespace ActorUdp.Remote.HandOff;
 
 /// <summary>
-/// What leaving nodes ask other members. The questions are IDs of <c>Identify</c>, so Akka answers those that a node doesn't know,
-/// with the same ID. These texts are frozen, because releases exchange them.
+/// What leaving nodes ask other members. The questions are IDs of <c>Identify</c>, so Akka answers those that a node doesn't
+/// know, with the same ID. These texts are frozen, because releases exchange them.
 /// </summary>
 internal static class LeaveQuestions
 {
@@ -18,10 +18,14 @@ internal static class LeaveQuestions
     /// </summary>
     public const string Exits = "exits";
 
-    /// <summary>The same, but the answer only comes when the member's proxies send no more messages to those singletons.</summary>
+    /// <summary>
+    /// The same, but the answer only comes when the member's proxies send no more messages to those singletons.
+    /// </summary>
     public const string Hold = "hold";
 
-    /// <summary>Followed by the path of a singleton that is about to stop. The answer comes when its proxies hold. Since 0.9.0.</summary>
+    /// <summary>
+    /// Followed by the path of a singleton that is about to stop. The answer comes when its proxies hold. Since 0.9.0.
+    /// </summary>
     public const string HoldNow = "hold-now ";
 
     /// <summary>

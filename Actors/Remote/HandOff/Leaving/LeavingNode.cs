@@ -3,7 +3,9 @@ using Akka.Cluster;
 
 namespace ActorUdp.Remote.HandOff;
 
-/// <summary>Connects the <see cref="Leave{TActor}"/> with this node's filters and singletons. It decides nothing. Owned by that leave.</summary>
+/// <summary>
+/// Connects the <see cref="Leave{TActor}"/> with this node's filters and singletons. It decides nothing. Owned by that leave.
+/// </summary>
 internal sealed class LeavingNode(
     LocalNode local, Filters filters, LocalSingletons singletons, Membership members, Neighbours neighbours, LossReports reports,
     IEnumerable<Relay> armed) : ILeavingNode<IActorRef>
@@ -49,7 +51,8 @@ internal sealed class LeavingNode(
 
     public IEnumerable<IActorRef> Singletons => singletons.Own.Select(manager => manager.Singleton).OfType<IActorRef>();
 
-    public bool IsSingletonBehind => Singletons.Any(singleton => ActorInternals.LoadOf(singleton) is { IsRunning: true, Queued: > 0 });
+    public bool IsSingletonBehind =>
+        Singletons.Any(singleton => ActorInternals.LoadOf(singleton) is { IsRunning: true, Queued: > 0 });
 
     public bool HandsOver => MovingRolesOf(singletons.Running).Any();
 
@@ -65,7 +68,8 @@ internal sealed class LeavingNode(
 
     public bool IsProxyHolding => filters.All<ProxyFilter>().Any(proxy => proxy.AwaitsHandOver);
 
-    public bool SharesReplicator => filters.All<ReplicatorFilter>().Any() && members.Others().Any(other => other.Status == MemberStatus.Up);
+    public bool SharesReplicator =>
+        filters.All<ReplicatorFilter>().Any() && members.Others().Any(other => other.Status == MemberStatus.Up);
 
     public bool RemembersEntities => _remembersEntities;
 

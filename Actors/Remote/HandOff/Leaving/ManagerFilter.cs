@@ -4,7 +4,8 @@ namespace ActorUdp.Remote.HandOff;
 
 /// <summary>
 /// Keeps the next node's request from a singleton's manager until the <see cref="HandOver"/> is over. To that node, it is a
-/// singleton that takes a moment to stop. Later messages wait behind the request, so the manager sees the same order as without it.
+/// singleton that takes a moment to stop. Later messages wait behind the request, so the manager sees the same order as without
+/// it.
 /// </summary>
 internal sealed class ManagerFilter(
     Filters filters, IActorRef manager, Leave<IActorRef> leave, Membership members, Neighbours neighbours, LossReports reports)

@@ -36,7 +36,8 @@ internal sealed class Membership(LocalNode local) : IOwnMember
 
     public bool LeavesInOrder => IsUp || (HasLeft && !Cluster.IsTerminated);
 
-    public bool IsExitSeen => Others().All(other => other.Status != MemberStatus.Up || Cluster.State.SeenBy.Contains(other.Address));
+    public bool IsExitSeen =>
+        Others().All(other => other.Status != MemberStatus.Up || Cluster.State.SeenBy.Contains(other.Address));
 
     public AkkasLeaveTimes Times
     {
@@ -89,7 +90,9 @@ internal sealed class Membership(LocalNode local) : IOwnMember
     public ActorSelection Select(Address member, IEnumerable<string> path) =>
         local.System.ActorSelection(new RootActorPath(member) / path);
 
-    /// <summary>Sends this node's gossip to the members that haven't seen it, and to the leader. Each answers if it knows more.</summary>
+    /// <summary>
+    /// Sends this node's gossip to the members that haven't seen it, and to the leader. Each answers if it knows more.
+    /// </summary>
     /// <param name="withNews">Members that are about to change their own status.</param>
     public void Gossip(IEnumerable<Member> withNews)
     {

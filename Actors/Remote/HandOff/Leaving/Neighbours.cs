@@ -5,8 +5,8 @@ using Akka.Cluster;
 namespace ActorUdp.Remote.HandOff;
 
 /// <summary>
-/// Asks other members the <see cref="LeaveQuestions"/>. A member stays Up while it moves its shards, so only its answer shows that
-/// it leaves, too. Thread-safe.
+/// Asks other members the <see cref="LeaveQuestions"/>. A member stays Up while it moves its shards, so only its answer shows
+/// that it leaves, too. Thread-safe.
 /// </summary>
 internal sealed class Neighbours(LocalNode local, Membership members)
 {

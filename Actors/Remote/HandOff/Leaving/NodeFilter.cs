@@ -5,7 +5,8 @@ using Akka.Cluster;
 namespace ActorUdp.Remote.HandOff;
 
 /// <summary>Answers the <see cref="LeaveQuestions"/>.</summary>
-internal sealed class NodeFilter(Filters filters, IActorRef self, Leave<IActorRef> leave, Membership members, LocalSingletons singletons)
+internal sealed class NodeFilter(
+    Filters filters, IActorRef self, Leave<IActorRef> leave, Membership members, LocalSingletons singletons)
     : MailboxFilter(filters, self)
 {
     // The singleton is null for the announcement of an exit.
@@ -23,7 +24,8 @@ internal sealed class NodeFilter(Filters filters, IActorRef self, Leave<IActorRe
     protected override bool IsWaiting => _open.Count + _exited.Count > 0;
 
     // If both became Exiting together, the next manager might ask this node for the singleton, and wait for the margin.
-    private bool ExitsFirst => leave.IsReadyToExit && singletons.Managers.Any() && members.Find(members.Cluster.SelfAddress) is not null;
+    private bool ExitsFirst =>
+        leave.IsReadyToExit && singletons.Managers.Any() && members.Find(members.Cluster.SelfAddress) is not null;
 
     /// <summary>Whether a member will say when each of its singletons stops. Any thread.</summary>
     public bool AsksLate(Member home) => _lateHomes.Contains(home);
@@ -39,7 +41,9 @@ internal sealed class NodeFilter(Filters filters, IActorRef self, Leave<IActorRe
         }
         if (question == LeaveQuestions.Removed)
             return !_exited.TryAdd(members.AddressOf(sender), sender);
-        var isTaken = question is LeaveQuestions.Exits or LeaveQuestions.Hold ? TryNoteExit(question, sender) : TryHoldNow(question, sender);
+        var isTaken = question is LeaveQuestions.Exits or LeaveQuestions.Hold
+            ? TryNoteExit(question, sender)
+            : TryHoldNow(question, sender);
         return !isTaken;
     }
 

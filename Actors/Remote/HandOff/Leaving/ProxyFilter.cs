@@ -154,7 +154,9 @@ internal sealed class ProxyFilter(
 
     private bool MaySendTo(string singleton) => _last is null || _last.Path.ToStringWithoutAddress() == singleton;
 
-    /// <summary>Callers would wait for seconds of gossip. So the home must have asked for that, or this node must have the long waits.</summary>
+    /// <summary>
+    /// Callers would wait for seconds of gossip. So the home must have asked for that, or this node must have the long waits.
+    /// </summary>
     private bool HoldsWhileLeaving(Member home)
     {
         if (_leaving.ContainsKey(home.Address))
@@ -250,6 +252,8 @@ internal sealed class ProxyFilter(
         _isHolding = false;
     }
 
-    /// <summary>A node will hand over one singleton, or all (null). It is done when this proxy's messages have arrived there.</summary>
+    /// <summary>
+    /// A node will hand over one singleton, or all (null). It is done when this proxy's messages have arrived there.
+    /// </summary>
     public sealed record HomeLeaves(Address Home, string? Singleton, TaskCompletionSource Done) : IFilterMessage;
 }

@@ -103,7 +103,8 @@ internal sealed class ClaimRouter(
     // A method of its own, so that other turns allocate no closure.
     private Func<PeerProcess, ProcessWay> WayFrom(RemotePeer peer) => process => WayOf(peer, (Claimant)process);
 
-    private ProcessWay WayOf(RemotePeer peer, Claimant claimant) => WayRule.OfWaiting(FactsOf(peer.OverflowQueue.Processes, claimant));
+    private ProcessWay WayOf(RemotePeer peer, Claimant claimant) =>
+        WayRule.OfWaiting(FactsOf(peer.OverflowQueue.Processes, claimant));
 
     private WaitingFacts FactsOf(WaitingProcesses waiting, Claimant claimant)
     {
@@ -129,7 +130,8 @@ internal sealed class ClaimRouter(
         link.Connection.AnsweredUid != claimant.Uid && _rule.Runs(claimant.Claim, since, _now);
 
     // An earlier failure may be from before the process started. Its connection has caused another dial.
-    private bool HasFailedFor(Claimant claimant) => _givesUp || (_hasFailed && _now - claimant.Connection?.AcceptedAt >= ClaimRule.Grace);
+    private bool HasFailedFor(Claimant claimant) =>
+        _givesUp || (_hasFailed && _now - claimant.Connection?.AcceptedAt >= ClaimRule.Grace);
 
     private bool HasNoAnswer(long waited)
     {
@@ -148,7 +150,9 @@ internal sealed class ClaimRouter(
     private bool PrefersAddress(Claimant claimant) =>
         link.Route.State == RouteState.Settling || members?.Reserves(link.Peer) == true;
 
-    /// <summary>The process that gets the messages that only name the address: the first one, for as long as it is heard.</summary>
+    /// <summary>
+    /// The process that gets the messages that only name the address: the first one, for as long as it is heard.
+    /// </summary>
     private Claimant? ChooseStandIn(RemotePeer peer, long now)
     {
         var current = (Claimant?)peer.StandIn?.Process;
@@ -167,11 +171,14 @@ internal sealed class ClaimRouter(
         if (heard is not [var first, ..])
             return current;
         var isOverdue = current is not null || HasFailedFor(first);
-        var keepsPlace = ClaimRule.KeepsPlace(first.Claim, heard.Skip(1).Select(other => other.Since).DefaultIfEmpty(long.MinValue).Max());
+        var keepsPlace = ClaimRule.KeepsPlace(
+            first.Claim, heard.Skip(1).Select(other => other.Since).DefaultIfEmpty(long.MinValue).Max());
         return isOverdue && keepsPlace && MayUseFlow(first, _atAddress.Since) ? first : null;
     }
 
-    /// <summary>The dial has reached a process. From now on, it gets all its messages on this link, after those on its flow.</summary>
+    /// <summary>
+    /// The dial has reached a process. From now on, it gets all its messages on this link, after those on its flow.
+    /// </summary>
     private void EndFlows(RemotePeer peer)
     {
         foreach (var claimant in table.At(link.Peer).Where(claimant => claimant.Uid == _atAddress.Uid))

@@ -3,10 +3,13 @@ using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote.Messages;
 
-/// <summary>What is known about the claim of a process to an address: whether dialing leads to it, or only its flow. Thread-safe.</summary>
+/// <summary>
+/// What is known about the claim of a process to an address: whether dialing leads to it, or only its flow. Thread-safe.
+/// </summary>
 /// <param name="table">Knows its connections.</param>
 /// <param name="first">Its first connection.</param>
-internal sealed class Claimant(FlowTable table, InboundLink first) : PeerProcess(first.Peer, first.Alias!, first.Connection.Peer.Uid)
+internal sealed class Claimant(FlowTable table, InboundLink first)
+    : PeerProcess(first.Peer, first.Alias!, first.Connection.Peer.Uid)
 {
     private volatile bool _wasDialed;
     private volatile bool _hadFlow;

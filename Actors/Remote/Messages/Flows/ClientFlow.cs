@@ -20,7 +20,8 @@ internal sealed class ClientFlow(LocalNode local, RemotePeer peer, Claimant clai
 
     private long AcceptablePause =>
         MonotonicNanos.ToNanos(local.Provider.RemoteSettings.WatchHeartBeatInterval)
-        + MonotonicNanos.ToNanos(local.Provider.RemoteSettings.WatchFailureDetectorConfig.GetTimeSpan("acceptable-heartbeat-pause"));
+        + MonotonicNanos.ToNanos(
+            local.Provider.RemoteSettings.WatchFailureDetectorConfig.GetTimeSpan("acceptable-heartbeat-pause"));
 
     /// <summary>The peer of the address gets all new messages, and waits until this one has retired. Any thread.</summary>
     public void ReturnTo(RemotePeer successor)
@@ -30,7 +31,9 @@ internal sealed class ClientFlow(LocalNode local, RemotePeer peer, Claimant clai
     }
 
     /// <param name="link">The link over the flow.</param>
-    /// <param name="isStandIn">Whether it gets Akka's heartbeats, which only name the address. Those show the end of the process.</param>
+    /// <param name="isStandIn">
+    /// Whether it gets Akka's heartbeats, which only name the address. Those show the end of the process.
+    /// </param>
     /// <param name="now">The current time.</param>
     public void OnTurn(OutboundLink link, bool isStandIn, MonotonicNanos now)
     {

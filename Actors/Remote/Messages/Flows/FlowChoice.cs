@@ -32,10 +32,14 @@ internal sealed class FlowChoice(RemotePeers peers, PassiveConnections passive)
         var claimant = (Claimant?)process;
         var flow = claimant is null ? peer.StandIn : claimant.Flow;
         var isConnectedToAkka = flow is not null && passive.Reaches(peer);
-        return WayRule.UsesFlow(claimant is not null, flow is not null, claimant?.IsDelayed == true, isConnectedToAkka) ? flow : null;
+        return WayRule.UsesFlow(claimant is not null, flow is not null, claimant?.IsDelayed == true, isConnectedToAkka)
+            ? flow
+            : null;
     }
 
-    /// <summary>Lets a record wait for the sender's turn: in the overflow queue of a peer, or of the flow that replaces it.</summary>
+    /// <summary>
+    /// Lets a record wait for the sender's turn: in the overflow queue of a peer, or of the flow that replaces it.
+    /// </summary>
     /// <returns>Why it is refused; null if it isn't.</returns>
     public Rejection? AddWaiting(RemotePeer peer, in OutboundWireRecord record, int lane)
     {

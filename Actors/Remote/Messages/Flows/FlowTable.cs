@@ -26,8 +26,11 @@ internal sealed class FlowTable(LocalNode local, RemotePeers peers)
     /// <summary>The process that has opened a connection; null if this node never answers over its flow.</summary>
     public PeerProcess? ProcessOf(InboundLink link)
     {
-        if (link is not { Alias: { } alias, Connection.Peer.IsOverFlow: false } || !local.Provider.RemoteSettings.UsePassiveConnections)
+        if (link is not { Alias: { } alias, Connection.Peer.IsOverFlow: false }
+            || !local.Provider.RemoteSettings.UsePassiveConnections)
+        {
             return null;
+        }
         using var locked = _lock.EnterScope();
         if (_claimants.TryGetValue(alias, out var weak) && weak.TryGetTarget(out var known))
             return known;
@@ -61,7 +64,9 @@ internal sealed class FlowTable(LocalNode local, RemotePeers peers)
     /// <summary>Whether messages for a process with an address use its flow.</summary>
     public bool HasFlowAt(PeerAddress name) => At(name).Any(claimant => claimant.Flow is not null);
 
-    /// <summary>Creates a peer that reaches a process over its flow. Only that process leads to it, and not its address.</summary>
+    /// <summary>
+    /// Creates a peer that reaches a process over its flow. Only that process leads to it, and not its address.
+    /// </summary>
     public RemotePeer Add(Address address, Claimant claimant)
     {
         var flow = peers.AddFlow(address, claimant.Connection?.Introducer, claimant);

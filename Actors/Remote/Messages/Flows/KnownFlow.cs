@@ -72,7 +72,8 @@ internal sealed class KnownFlow(LocalNode local, IMembers? members, IPortChecker
         if (!local.Provider.RemoteSettings.UsePassiveConnections)
             return null;
         var recently = Origin.Recently(local, now);
-        var heard = Array.FindAll(local.Inbound.DialersAt(link.Peer), dialer => HasAddress(dialer) && dialer.Connection.HeardAt.Value > recently);
+        var heard = Array.FindAll(
+            local.Inbound.DialersAt(link.Peer), dialer => HasAddress(dialer) && dialer.Connection.HeardAt.Value > recently);
         return Array.FindLast(heard, dialer => dialer.HasOwnFlow) ?? heard.LastOrDefault();
     }
 

@@ -4,8 +4,8 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Reaches a node that can't be dialed, over the <i>flow</i> that it has opened. This is all that a link needs to know about that.
-/// Owned by the link's sender.
+/// Reaches a node that can't be dialed, over the <i>flow</i> that it has opened.
+/// This is all that a link needs to know about that. Owned by the link's sender.
 /// </summary>
 /// <remarks>
 /// A dialer only <i>claims</i> its address, so there are two cases:
@@ -15,8 +15,8 @@ namespace ActorUdp.Remote.Messages;
 /// the link's connection, and no message moves (<see cref="KnownFlow"/>).
 /// </item>
 /// <item>
-/// Nothing proves the claim, and several processes may make it. One connection can't lead to all of them. So each gets a peer and a
-/// link of its own, and its messages move there (<see cref="ClaimRouter"/>).
+/// Nothing proves the claim, and several processes may make it. One connection can't lead to all of them. So each gets a peer and
+/// a link of its own, and its messages move there (<see cref="ClaimRouter"/>).
 /// </item>
 /// </list>
 /// </remarks>
@@ -78,7 +78,9 @@ internal sealed class LinkFlows
     /// <inheritdoc cref="ClaimRouter.Decide"/>
     public void Decide(RemotePeer peer) => _router.Decide(peer);
 
-    /// <summary>The waiting messages of a peer have had their turn. A link over a flow ends if it isn't needed any more.</summary>
+    /// <summary>
+    /// The waiting messages of a peer have had their turn. A link over a flow ends if it isn't needed any more.
+    /// </summary>
     public void EndTurn(RemotePeer peer, MonotonicNanos now)
     {
         if (!peer.HasWaiting)

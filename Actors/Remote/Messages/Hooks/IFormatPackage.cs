@@ -16,7 +16,8 @@ internal interface IFormatPackage : IMessageFormats
         // The package depends on this assembly.
         return Type.GetType($"{Name}.FastFormats, {Name}") is { } type
             ? (IFormatPackage)Activator.CreateInstance(type, BindingFlags.DoNotWrapExceptions, null, [system], null)!
-            : throw new ConfigurationException($"{MessageSelection.Key} needs the package {Name}. Reference it, or remove the setting.");
+            : throw new ConfigurationException(
+                $"{MessageSelection.Key} needs the package {Name}. Reference it, or remove the setting.");
     }
 
     /// <summary>Called once, before other nodes can connect.</summary>

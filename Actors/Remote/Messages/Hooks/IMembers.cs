@@ -8,7 +8,9 @@ internal interface IMembers
     /// <summary>All members. It is the same list until something in it changes.</summary>
     IReadOnlyList<MemberFacts> Members { get; }
 
-    /// <summary>The failed member whose shards and singletons haven't started elsewhere yet. Null if there isn't exactly one.</summary>
+    /// <summary>
+    /// The failed member whose shards and singletons haven't started elsewhere yet. Null if there isn't exactly one.
+    /// </summary>
     Address? Awaited { get; }
 
     /// <summary>Whether an address is that of a member or a seed node.</summary>

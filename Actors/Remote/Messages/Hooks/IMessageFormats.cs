@@ -33,14 +33,19 @@ internal readonly record struct SerializedMessage(int Serializer, string Manifes
 }
 
 /// <summary>
-/// A message in several formats. Each process gets all messages of a type in one format, so the first ones wait until it has said which. Thread-safe.
+/// A message in several formats. Each process gets all messages of a type in one format, so the first ones wait until it has said
+/// which. Thread-safe.
 /// </summary>
 internal abstract class FormatChoice
 {
     /// <summary>The size of all formats in bytes.</summary>
     public abstract long Size { get; }
 
-    /// <summary>Returns the message as a process gets it, without code of the application; null: the process hasn't answered yet.</summary>
-    /// <exception cref="Exception">The process only understands the default format, whose serializer has thrown this exception.</exception>
+    /// <summary>
+    /// Returns the message as a process gets it, without code of the application; null: the process hasn't answered yet.
+    /// </summary>
+    /// <exception cref="Exception">
+    /// The process only understands the default format, whose serializer has thrown this exception.
+    /// </exception>
     public abstract SerializedMessage? For(Incarnation reader);
 }

@@ -18,7 +18,9 @@ internal interface IPeerObserver
     /// <summary>The TCP port has accepted a connection. Any thread.</summary>
     void OnPortOpen();
 
-    /// <summary>The TCP port has refused a connection that began at some time, or hasn't accepted it in time. Any thread.</summary>
+    /// <summary>
+    /// The TCP port has refused a connection that began at some time, or hasn't accepted it in time. Any thread.
+    /// </summary>
     void OnPortClosed(MonotonicNanos began, bool isRefused);
 
     /// <summary>The TCP port has sent something that only a node sends. Any thread.</summary>

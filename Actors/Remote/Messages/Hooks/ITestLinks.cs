@@ -5,7 +5,9 @@ namespace ActorUdp.Remote.Messages;
 /// <summary>What tests do to messages with Akka's test adapters. Thread-safe.</summary>
 internal interface ITestLinks
 {
-    /// <summary>The link for a message to an actor. Questions about formats are a part of the connection, and have none.</summary>
+    /// <summary>
+    /// The link for a message to an actor. Questions about formats are a part of the connection, and have none.
+    /// </summary>
     /// <returns>Null if no command has named the node.</returns>
     ITestLink? Find(PeerAddress name, IActorRef? recipient = null);
 }

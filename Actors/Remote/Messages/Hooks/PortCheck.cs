@@ -25,7 +25,9 @@ internal interface IPortChecker
     /// <param name="mismatch">Called, maybe after the result, if only the other node uses TLS. Null: that isn't asked.</param>
     /// <param name="keep">Takes the connection if Akka can use it. Null: it is closed.</param>
     /// <param name="doubt">Gets the port that was reached. Returns the address that its node must confirm, or null.</param>
-    /// <param name="awaitsProcess">Whether the process must react. Its system also accepts connections while it is paused.</param>
+    /// <param name="awaitsProcess">
+    /// Whether the process must react. Its system also accepts connections while it is paused.
+    /// </param>
     Task<PortCheck> RunAsync(
         PeerAddress peer, Action accepted, Action<string>? mismatch = null, Action<IDisposable>? keep = null,
         Func<IPEndPoint, Address?>? doubt = null, bool awaitsProcess = false);

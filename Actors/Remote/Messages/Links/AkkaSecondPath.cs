@@ -7,8 +7,9 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// The second path of an Akka node. It asks through Akka's own remoting whether the node has ActorUdp: an <see cref="Identify"/> for
-/// <c>/system/actor-udp</c>. If it has, the same datagrams travel through Akka's connection. If not, Akka's remoting delivers the messages.
+/// The second path of an Akka node. It asks through Akka's own remoting whether the node has ActorUdp: an <see cref="Identify"/>
+/// for <c>/system/actor-udp</c>. If it has, the same datagrams travel through Akka's connection.
+/// If not, Akka's remoting delivers the messages.
 /// </summary>
 internal sealed class AkkaSecondPath(
     OutboundLink link, RemoteRefs refs, AkkaCalls akka, AkkaSocket socket, ConcurrentDictionary<string, AkkaSecondPath> questions,
@@ -113,7 +114,8 @@ internal sealed class AkkaSecondPath(
 
     /// <summary>Whether the node gets Akka's <c>connection-timeout</c>, although its UDP port may be closed.</summary>
     private bool MayAnswer => _expectedSince is { } since
-        && Services.Clock.Now.Value - since < Math.Min(_local.Timeouts.Answer, _local.Tls is null ? LongestSilence : long.MaxValue)
+        && Services.Clock.Now.Value - since
+            < Math.Min(_local.Timeouts.Answer, _local.Tls is null ? LongestSilence : long.MaxValue)
         && !(departed.LeftAt(Link.Peer) > since);
 
     /// <summary>An answer has arrived at this node's supervisor: whether an actor exists. Any thread.</summary>
@@ -217,8 +219,8 @@ internal sealed class AkkaSecondPath(
     }
 
     /// <summary>
-    /// A node that responds over UDP may have a wrong certificate, and DotNetty ends a node whose TLS handshake fails. So with TLS,
-    /// TCP is only tried if a Hello has no answer.
+    /// A node that responds over UDP may have a wrong certificate, and DotNetty ends a node whose TLS handshake fails. So with
+    /// TLS, TCP is only tried if a Hello has no answer.
     /// </summary>
     private bool MustAskOverUdp()
     {
@@ -266,7 +268,8 @@ internal sealed class AkkaSecondPath(
             _expectedSince = now.Value;
             _checkTime = now.Value - began.Value;
         }
-        Problem = new(UnavailableReason.Refused, $"{Link.Peer.HostAndPort} has accepted a connection over TCP, but hasn't answered");
+        Problem = new(
+            UnavailableReason.Refused, $"{Link.Peer.HostAndPort} has accepted a connection over TCP, but hasn't answered");
 
         // Without a mode, Akka's own handshake must wait for the check.
         if (_local.Tls is { Node.DialsTls: true, Node.HasMode: false })
@@ -277,7 +280,9 @@ internal sealed class AkkaSecondPath(
             UseEarly(PathTo(dialer.Actor.Path.Address), now);
     }
 
-    /// <summary>The node is known to have ActorUdp. The Hello needn't wait for the answer, unless earlier messages must arrive first.</summary>
+    /// <summary>
+    /// The node is known to have ActorUdp. The Hello needn't wait for the answer, unless earlier messages must arrive first.
+    /// </summary>
     private void UseEarly(ArrivalPath path, MonotonicNanos now)
     {
         if (!Link.IsRemoved && Link.Route.State == RouteState.Asked && _local.AllowsTcp)

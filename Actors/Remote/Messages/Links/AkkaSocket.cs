@@ -7,16 +7,17 @@ namespace ActorUdp.Remote.Messages;
 
 /// <summary>
 /// A "socket" whose datagrams travel through the connections of Akka's own remoting: in frames of their own if there is an
-/// <see cref="IBatchConnection"/>, and otherwise as messages between the supervisors of both transports. Loss recovery and congestion
-/// control work as over UDP, so a connection can change its path at any time. Sending is thread-safe.
+/// <see cref="IBatchConnection"/>, and otherwise as messages between the supervisors of both transports. Loss recovery and
+/// congestion control work as over UDP, so a connection can change its path at any time. Sending is thread-safe.
 /// </summary>
 internal sealed class AkkaSocket(RemoteRefs refs, AkkaCalls akka) : IDatagramSocket, IBatchSocket
 {
     public const string Supervisor = "actor-udp";
 
     /// <summary>
-    /// A receiver closes the connection if a frame is longer than its maximum-frame-size, which may change with each connection. Akka allows no
-    /// less than 32,000 bytes. The rest of the frame is for the paths of both supervisors, whose host and system names can be long.
+    /// A receiver closes the connection if a frame is longer than its maximum-frame-size, which may change with each connection.
+    /// Akka allows no less than 32,000 bytes. The rest of the frame is for the paths of both supervisors, whose host and system
+    /// names can be long.
     /// </summary>
     public const int MaximumDatagram = 30_000;
 

@@ -21,15 +21,17 @@ internal interface IBatchSocket
 {
     BatchConnections Connections { get; }
 
-    /// <summary>Returns where a thread passes on the datagrams of a node. Null: this node takes none, or hasn't started.</summary>
+    /// <summary>
+    /// Returns where a thread passes on the datagrams of a node. Null: this node takes none, or hasn't started.
+    /// </summary>
     /// <param name="node">The address that the node claims.</param>
     /// <param name="connection">The connection on which its datagrams arrive.</param>
     (IDatagramHandler Router, ActorAddress Source)? TryRoute(Address node, IBatchConnection connection);
 }
 
 /// <summary>
-/// Knows the connection that carries the datagrams for each node: the one on which Akka itself writes to it. So Akka's rules still
-/// decide which connection counts. Only answers return on the connection on which the datagrams have arrived, because Akka
+/// Knows the connection that carries the datagrams for each node: the one on which Akka itself writes to it. So Akka's rules
+/// still decide which connection counts. Only answers return on the connection on which the datagrams have arrived, because Akka
 /// may still write to the dead connection of an earlier process. Thread-safe.
 /// </summary>
 internal sealed class BatchConnections
@@ -67,7 +69,8 @@ internal sealed class BatchConnections
 
     /// <summary>Akka has written a message. It also acknowledges on connections whose dialers only claim an address.</summary>
     public void OnUsed(Address node, IBatchConnection connection) =>
-        _used.AddOrUpdate(node, static (_, used) => used, static (_, last, used) => last.IsDialed && !used.IsDialed ? last : used, connection);
+        _used.AddOrUpdate(
+            node, static (_, used) => used, static (_, last, used) => last.IsDialed && !used.IsDialed ? last : used, connection);
 
     public void OnEnded(Address node, IBatchConnection connection) => _used.TryRemove(new(node, connection));
 }

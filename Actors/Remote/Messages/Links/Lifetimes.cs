@@ -3,7 +3,9 @@ using ActorUdp.Endpoints;
 
 namespace ActorUdp.Remote.Messages;
 
-/// <summary>Finds out when the process at an address has started, so that it gets no answers for an earlier one. Thread-safe.</summary>
+/// <summary>
+/// Finds out when the process at an address has started, so that it gets no answers for an earlier one. Thread-safe.
+/// </summary>
 internal sealed class Lifetimes(LocalNode local, IPortChecker ports)
 {
     private const int MaximumRemembered = 1_000;

@@ -8,7 +8,8 @@ namespace ActorUdp.Remote.Messages;
 /// What the log says about peers. Nothing is repeated until it has changed. Only a peer's sender passes it.
 /// </summary>
 internal sealed class NodeReports(
-    LocalNode local, LifecycleEvents events, DepartedNodes departed, Quarantines quarantines, IMembers? members, ITestLinks? testLinks)
+    LocalNode local, LifecycleEvents events, DepartedNodes departed,
+    Quarantines quarantines, IMembers? members, ITestLinks? testLinks)
 {
     /// <summary>Why waiting messages are given up.</summary>
     public Rejection WhyGivenUp(RemotePeer peer, bool isRemovedMember) => true switch
@@ -53,7 +54,8 @@ internal sealed class NodeReports(
                 peer.Reported.HasTlsFailed = true;
                 break;
             case ConnectionEventKind.Rejected
-                when happened.Reject == RejectReason.Refused && happened.Text != OutboundConnection.BlockedHere && !peer.Reported.IsQuarantinedThere
+                when happened.Reject == RejectReason.Refused && happened.Text != OutboundConnection.BlockedHere
+                    && !peer.Reported.IsQuarantinedThere
                     && (peer.Process is null || members?.Reserves(peer.Name) != true):
                 peer.Reported.IsQuarantinedThere = true;
                 if (testLinks?.Find(peer.Name) is { } link)
@@ -103,7 +105,8 @@ internal sealed class NodeReports(
     {
         if (responds)
         {
-            local.Log.Info(peer.Reported.IsBlocked ? "{Node} responds over UDP again." : "Messages to {Node} use UDP.", peer.Address);
+            local.Log.Info(
+                peer.Reported.IsBlocked ? "{Node} responds over UDP again." : "Messages to {Node} use UDP.", peer.Address);
         }
         else if (!peer.Reported.IsBlocked)
         {

@@ -5,8 +5,8 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Messages that no process has received: another one has replaced the one that they were sent to. Their records use numbers of a connection that has
-/// ended, so they are read and written again.
+/// Messages that no process has received: another one has replaced the one that they were sent to. Their records use numbers of a
+/// connection that has ended, so they are read and written again.
 /// </summary>
 internal sealed class UnreadMessages(RemoteRefs refs, TurnEncoder encoder, OutboundLink link, RemotePeer peer)
 {

@@ -10,7 +10,8 @@ namespace ActorUdp.Remote.Messages;
 internal sealed class AkkaCalls(LocalNode local, DeadLetterLog deadLetters)
 {
     private readonly Lazy<bool> _isDirect = new(() => local.Network.IsSimulated
-        || new Recipient(local.Provider.ResolveActorRef($"{local.DefaultAddress}{RemotingInternals.EndpointManager}")).IsOrdinary);
+        || new Recipient(local.Provider.ResolveActorRef($"{local.DefaultAddress}{RemotingInternals.EndpointManager}"))
+            .IsOrdinary);
 
     private readonly OrderedCalls _waiting = new(work => local.Control.Execute(work));
 

@@ -2,7 +2,9 @@ using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote.Messages;
 
-/// <summary>The quarantined incarnations of nodes. A new entry replaces the oldest one when there are too many. Thread-safe.</summary>
+/// <summary>
+/// The quarantined incarnations of nodes. A new entry replaces the oldest one when there are too many. Thread-safe.
+/// </summary>
 internal sealed class BlockedIncarnations
 {
     private const int Maximum = 10_000;

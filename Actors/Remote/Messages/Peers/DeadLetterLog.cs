@@ -5,8 +5,8 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Passes messages that can't be sent to Akka's dead letters, and logs them. Logs each reason at most once a minute for each node. If it depends on the
-/// message, also for each type. Thread-safe.
+/// Passes messages that can't be sent to Akka's dead letters, and logs them. Logs each reason at most once a minute for each
+/// node. If it depends on the message, also for each type. Thread-safe.
 /// </summary>
 internal sealed class DeadLetterLog(LocalNode local, LaneChoice lanes)
 {

@@ -4,8 +4,8 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Nodes that have shut down in order. For a while, messages to them are expected: those of a cluster that hasn't removed them yet, for example.
-/// Thread-safe.
+/// Nodes that have shut down in order. For a while, messages to them are expected: those of a cluster that hasn't removed them
+/// yet, for example. Thread-safe.
 /// </summary>
 internal sealed class DepartedNodes(LocalNode local)
 {

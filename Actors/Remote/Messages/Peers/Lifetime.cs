@@ -1,6 +1,8 @@
 namespace ActorUdp.Remote.Messages;
 
-/// <summary>When a process that this node has connected to has started, and so which answers aren't for it. Thread-safe.</summary>
+/// <summary>
+/// When a process that this node has connected to has started, and so which answers aren't for it. Thread-safe.
+/// </summary>
 /// <param name="uid">The process.</param>
 /// <param name="startedAfter">A time at which it didn't run at its address yet.</param>
 /// <param name="answeredAt">When it has first answered there.</param>

@@ -4,8 +4,8 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// The peers whose messages a link carries. Usually, there is one: others have a wrong system name, or that of an earlier process.
-/// Owned by the link's sender, except for <see cref="Peers"/>.
+/// The peers whose messages a link carries. Usually, there is one: others have a wrong system name, or that of an earlier
+/// process. Owned by the link's sender, except for <see cref="Peers"/>.
 /// </summary>
 internal abstract class LinkPeers(OutboundLink link)
 {
@@ -20,7 +20,9 @@ internal abstract class LinkPeers(OutboundLink link)
 
     protected OutboundLink Link => link;
 
-    /// <summary>Whether a peer was added while the link was connected. That peer has missed the checks of a new connection.</summary>
+    /// <summary>
+    /// Whether a peer was added while the link was connected. That peer has missed the checks of a new connection.
+    /// </summary>
     protected bool HasLatePeer { get; set; }
 
     /// <summary>Only the turn of the link's sender may call this.</summary>

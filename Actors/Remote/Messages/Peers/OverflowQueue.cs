@@ -112,7 +112,9 @@ internal sealed class OverflowQueue(
         }
     }
 
-    /// <summary>Takes the records for some processes out, for another peer. Barriers are dropped, because they belong to a link.</summary>
+    /// <summary>
+    /// Takes the records for some processes out, for another peer. Barriers are dropped, because they belong to a link.
+    /// </summary>
     /// <param name="includes">Selects the processes. Null stands for records that only name the address.</param>
     public List<Waiting<OutboundWireRecord>> Take(Func<PeerProcess?, bool> includes)
     {
@@ -368,7 +370,8 @@ internal sealed class OverflowQueue(
     }
 
     // A flow only leads to its own process.
-    private ProcessWay WayOf(in OutboundWireRecord record) => peer.Process is null ? Processes.WayOf(record.Process) : ProcessWay.Address;
+    private ProcessWay WayOf(in OutboundWireRecord record) =>
+        peer.Process is null ? Processes.WayOf(record.Process) : ProcessWay.Address;
 
     /// <summary>A message that can never be sent must not block its lane.</summary>
     private bool Drop(in Waiting<OutboundWireRecord> waiting, Rejection why)

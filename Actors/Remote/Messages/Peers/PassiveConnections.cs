@@ -47,5 +47,6 @@ internal sealed class PassiveConnections : MinimalActorRef
 
     private void Change(Address system, Func<(int Count, bool HasTransport), (int Count, bool HasTransport)> change) =>
         ImmutableInterlocked.Update(
-            ref _open, all => change(all.GetValueOrDefault(system)) is { Count: > 0 } next ? all.SetItem(system, next) : all.Remove(system));
+            ref _open,
+            all => change(all.GetValueOrDefault(system)) is { Count: > 0 } next ? all.SetItem(system, next) : all.Remove(system));
 }

@@ -123,13 +123,16 @@ internal sealed class RemotePeer : KnownPeer
 
         // The address of a flow is validated, so it needs no limits.
         var introducer = Process is null ? Introducer : null;
-        _local.Outbound.Dial(Process?.Alias ?? Name, introducer, keeps: false, (link, now) => LinkPeers.Of(link).Adopt(this, since, now));
+        _local.Outbound.Dial(
+            Process?.Alias ?? Name, introducer, keeps: false, (link, now) => LinkPeers.Of(link).Adopt(this, since, now));
         Interlocked.MemoryBarrier();
         if (_isRequested)
             Request();
     }
 
-    /// <summary>The application names the node, too. Another thread may be about to create its link in <see cref="Dial"/>.</summary>
+    /// <summary>
+    /// The application names the node, too. Another thread may be about to create its link in <see cref="Dial"/>.
+    /// </summary>
     public void Request()
     {
         _isRequested = true;
@@ -178,7 +181,10 @@ internal sealed class RemotePeer : KnownPeer
         var known = Snapshot;
         var waits = HasUnserialized || HasWaiting;
         if (!known.IsConnected)
-            return waits && (known.UsesAkkaRemote || Array.Exists(Dialers, dialer => dialer.Connection.HeardAt.Value >= Now - Recently));
+        {
+            return waits
+                && (known.UsesAkkaRemote || Array.Exists(Dialers, dialer => dialer.Connection.HeardAt.Value >= Now - Recently));
+        }
         if (known is not { Responds: true, Link: { Connection.State: OutboundState.Established } link })
             return false;
         return includes(link) && (waits || !link.Connection.IsDrained);

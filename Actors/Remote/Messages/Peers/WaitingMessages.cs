@@ -223,7 +223,8 @@ internal sealed class WaitingMessages(
     public void Wake() => peer.Wake();
 
     // Each message has at most one marker or latch for each lane.
-    private static bool Counts(in OutboundWireRecord record) => record is { HasMessage: true, IsSystem: false, Payload: not null };
+    private static bool Counts(in OutboundWireRecord record) =>
+        record is { HasMessage: true, IsSystem: false, Payload: not null };
 
     private static long CountedSize(in OutboundWireRecord record) => Counts(record) ? record.Size : 0;
 

@@ -18,7 +18,8 @@ internal sealed class WaitingProcesses
     /// <summary>Whether records only name the address.</summary>
     public bool HasAddress => _addressLanes != 0;
 
-    public IEnumerable<(PeerProcess PeerProcess, long Since)> Waiting => _processes.Select(entry => (entry.Key, entry.Value.Since));
+    public IEnumerable<(PeerProcess PeerProcess, long Since)> Waiting =>
+        _processes.Select(entry => (entry.Key, entry.Value.Since));
 
     /// <param name="process">The process that a record is for; null if it only names the address.</param>
     /// <param name="lane">Its lane.</param>
@@ -26,9 +27,15 @@ internal sealed class WaitingProcesses
     public void Add(PeerProcess? process, int lane, long since)
     {
         if (process is null)
+        {
             _addressLanes |= 1UL << lane;
+        }
         else
-            _processes[process] = _processes.TryGetValue(process, out var known) ? (known.Since, known.Lanes | (1UL << lane)) : (since, 1UL << lane);
+        {
+            _processes[process] = _processes.TryGetValue(process, out var known)
+                ? (known.Since, known.Lanes | (1UL << lane))
+                : (since, 1UL << lane);
+        }
     }
 
     /// <summary>Notes the way to each process, before records leave the queue.</summary>
@@ -39,7 +46,8 @@ internal sealed class WaitingProcesses
     }
 
     /// <summary>The last decision for a process. Records for the address need none.</summary>
-    public ProcessWay WayOf(PeerProcess? process) => process is null ? ProcessWay.Address : _ways.GetValueOrDefault(process, ProcessWay.Wait);
+    public ProcessWay WayOf(PeerProcess? process) =>
+        process is null ? ProcessWay.Address : _ways.GetValueOrDefault(process, ProcessWay.Wait);
 
     public long? SinceOf(PeerProcess process) => _processes.TryGetValue(process, out var known) ? known.Since : null;
 

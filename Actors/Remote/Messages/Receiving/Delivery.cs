@@ -5,8 +5,8 @@ using Akka.Dispatch.SysMsg;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Deserializes a message and delivers it as Akka.Remote would, with the same rules for untrusted mode. A message that can't be delivered
-/// affects only itself. Owned by a lane.
+/// Deserializes a message and delivers it as Akka.Remote would, with the same rules for untrusted mode. A message that can't be
+/// delivered affects only itself. Owned by a lane.
 /// </summary>
 internal sealed class Delivery(
     InboundPeer peer, MessageReceiver receiver, RemoteRefs refs, MessageEncoder encoder, ITraces? traces, ITestLinks? testLinks)
@@ -127,7 +127,8 @@ internal sealed class Delivery(
         });
 
     /// <summary>Finds the recipient. An ordinary message goes straight to its mailbox.</summary>
-    private void Dispatch(InboundPart recipient, InboundPart type, object message, IActorRef sender, int size, MessageTrace? trace)
+    private void Dispatch(
+        InboundPart recipient, InboundPart type, object message, IActorRef sender, int size, MessageTrace? trace)
     {
         if (!_checksMessages
             && (type.IsBytes || message is not (ActorSelectionMessage or ISystemMessage))
@@ -187,7 +188,10 @@ internal sealed class Delivery(
         }
         else if (_settings.UntrustedMode && (isForDaemon || !IsTrusted(recipient, message)))
         {
-            Drop(MessageDropReason.NotAllowed, $"{message.GetType()} for {recipient.Path} in untrusted mode", message.GetType().Name);
+            Drop(
+                MessageDropReason.NotAllowed,
+                $"{message.GetType()} for {recipient.Path} in untrusted mode",
+                message.GetType().Name);
         }
         else if (message is ActorSelectionMessage selection)
         {
@@ -270,7 +274,8 @@ internal static class UnreadableType
 
     /// <summary>A text that differs between types. If only the exception knows the type, this is its message.</summary>
     public static string Distinguish(InboundPart type, ReadOnlySpan<byte> payload, Exception cause) =>
-        FindInJson(payload) ?? (type.Serializer > LastOfAkka && type.Manifest.Length > 0 ? type.Manifest : type.Manifest + cause.Message);
+        FindInJson(payload)
+        ?? (type.Serializer > LastOfAkka && type.Manifest.Length > 0 ? type.Manifest : type.Manifest + cause.Message);
 
     /// <summary>The type that Akka's default serializer writes into the text.</summary>
     private static string? FindInJson(ReadOnlySpan<byte> payload)

@@ -92,7 +92,8 @@ internal sealed class DialerPort(LocalNode local, InboundLink link, Action onEnd
             _probe = null;
             try
             {
-                _probe = new(local.Core.ConnectionFactory, local.Core.Sockets, link.Peer, port, uid => OnAnswer(port, uid, heardAt));
+                _probe = new(
+                    local.Core.ConnectionFactory, local.Core.Sockets, link.Peer, port, uid => OnAnswer(port, uid, heardAt));
                 _probe.Send();
             }
             catch (Exception e) when (e is SocketException or ObjectDisposedException)

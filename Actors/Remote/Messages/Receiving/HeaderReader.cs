@@ -23,8 +23,9 @@ internal sealed class HeaderReader(KeptSenders kept)
     private int _keptSenders;
 
     /// <summary>
-    /// Separates the header of a large record from its payload, unless the record has none or isn't valid. Called by the transport's
-    /// thread, before the lane has read the earlier records. So the lane checks the type again, and may have to copy the payload.
+    /// Separates the header of a large record from its payload, unless the record has none or isn't valid. Called by the
+    /// transport's thread, before the lane has read the earlier records. So the lane checks the type again, and may have to copy
+    /// the payload.
     /// </summary>
     /// <param name="beginning">The first bytes of the record.</param>
     /// <param name="headers">Those of its lane; null: this is the first record.</param>
@@ -108,7 +109,8 @@ internal sealed class HeaderReader(KeptSenders kept)
             return FindUnnumbered(reference.Text);
         if (reference.Number == 0)
             return new(reference.Text.ToArray());
-        var part = new InboundPart(reference.Text.ToArray()) { Keeps = numbers == _senders ? KeepingAfter(known) : Keeping.NoActor };
+        var part =
+            new InboundPart(reference.Text.ToArray()) { Keeps = numbers == _senders ? KeepingAfter(known) : Keeping.NoActor };
         numbers.Assign(reference.Number, part);
         return part;
     }

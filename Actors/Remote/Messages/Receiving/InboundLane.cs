@@ -6,10 +6,10 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Delivers the messages of a lane in order. The transport's thread adds records in batches. An executor's thread deserializes them and
-/// delivers them, so that lanes work in parallel and a slow serializer delays only its lane. Others help with slow messages.
-/// For the serializers of the application, the lanes of a node take turns. After an exception, the lane tries the record again.
-/// If that fails, too, it reports the message, and goes on.
+/// Delivers the messages of a lane in order. The transport's thread adds records in batches. An executor's thread deserializes
+/// them and delivers them, so that lanes work in parallel and a slow serializer delays only its lane.
+/// Others help with slow messages. For the serializers of the application, the lanes of a node take turns. After an exception,
+/// the lane tries the record again. If that fails, too, it reports the message, and goes on.
 /// </summary>
 internal sealed class InboundLane : IRunnable
 {
@@ -89,8 +89,8 @@ internal sealed class InboundLane : IRunnable
     public bool TryScheduleLater() => !_isControl && EndpointThread.TryGather(_scheduleForRecords);
 
     /// <summary>
-    /// Calls an action when all published messages are delivered. Until then, latches are open: the message that opens one may have been lost with the
-    /// connection. Thread-safe.
+    /// Calls an action when all published messages are delivered. Until then, latches are open: the message that opens one may
+    /// have been lost with the connection. Thread-safe.
     /// </summary>
     /// <param name="delivered">The action. Its argument is whether this is the control lane.</param>
     public void AfterDelivery(Action<bool> delivered)
@@ -376,7 +376,9 @@ internal sealed class InboundLane : IRunnable
         message.Release();
     }
 
-    /// <summary>Passes on any other message: one that is large, compressed or traced, has new numbers, or concerns a checkpoint.</summary>
+    /// <summary>
+    /// Passes on any other message: one that is large, compressed or traced, has new numbers, or concerns a checkpoint.
+    /// </summary>
     private void PassOn(in InboundWireRecord record, MessageParts? parts, byte[]? payload, int length)
     {
         _peer.Link.Services.Memory.Receiving.BeforeAllocation();

@@ -24,7 +24,8 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
     // Whether records were added that the lanes haven't been woken for.
     private bool _hasNew;
 
-    // How many lanes of the dialer's earlier connection haven't delivered their messages, and whether the control lane is one of them.
+    // How many lanes of the dialer's earlier connection haven't delivered their messages, and whether the control lane is one of
+    // them.
     private int _earlierLanes;
     private volatile bool _awaitsControl;
 
@@ -35,7 +36,8 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
     /// <param name="turn">That of the dialer's node.</param>
     /// <param name="events">Those of this node.</param>
     /// <param name="previous">
-    /// The last connection of the same incarnation; null if there is none. What has arrived on it is delivered first, even if it hasn't ended.
+    /// The last connection of the same incarnation; null if there is none. What has arrived on it is delivered first, even if it
+    /// hasn't ended.
     /// </param>
     public InboundPeer(
         MessageReceiver receiver, LocalNode local, InboundLink link, PeerProcess? process, SerializerTurn turn,
@@ -101,7 +103,9 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
         return payload is not null;
     }
 
-    /// <summary>The connection has ended. What has arrived is still delivered, without waiting for anything that can't arrive any more.</summary>
+    /// <summary>
+    /// The connection has ended. What has arrived is still delivered, without waiting for anything that can't arrive any more.
+    /// </summary>
     public void OnEnded()
     {
         if (HasEnded)
@@ -133,12 +137,15 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
     }
 
     /// <summary>
-    /// Whether a lane must wait for the messages of an earlier connection. If so, it is scheduled again. The control lane waits only for control
-    /// messages, because heartbeats can't wait until the application has read everything.
+    /// Whether a lane must wait for the messages of an earlier connection. If so, it is scheduled again. The control lane waits
+    /// only for control messages, because heartbeats can't wait until the application has read everything.
     /// </summary>
     public bool MustWait(bool isControl) => isControl ? _awaitsControl : Volatile.Read(ref _earlierLanes) > 0;
 
-    /// <summary>Whether a lane may pass a latch. Latches open in the order of their numbers. If it may not, it is scheduled again when the latch opens.</summary>
+    /// <summary>
+    /// Whether a lane may pass a latch. Latches open in the order of their numbers.
+    /// If it may not, it is scheduled again when the latch opens.
+    /// </summary>
     public bool IsOpen(ulong latch)
     {
         lock (_lock)
@@ -219,7 +226,10 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
         return _lanes[id]!;
     }
 
-    /// <summary>Calls an action for each lane when it has delivered what has arrived so far. The argument is whether it is the control lane.</summary>
+    /// <summary>
+    /// Calls an action for each lane when it has delivered what has arrived so far.
+    /// The argument is whether it is the control lane.
+    /// </summary>
     private void AfterDelivery(Action<bool> delivered)
     {
         for (var id = 0; id < _lanes.Length; id++)

@@ -4,8 +4,8 @@ using System.Runtime.Serialization;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Measures how deeply the parts of a serialized message are nested. Akka's serializers call themselves for each message inside another one, so
-/// that a message with enough levels would overflow the stack and end the process.
+/// Measures how deeply the parts of a serialized message are nested. Akka's serializers call themselves for each message inside
+/// another one, so that a message with enough levels would overflow the stack and end the process.
 /// </summary>
 internal static class Nesting
 {

@@ -36,7 +36,9 @@ internal sealed class ReadAhead(
 
     public bool IsEmpty => _messages.Count == 0;
 
-    /// <summary>Whether the lane may read another message before it delivers one of these. Many fast messages aren't worth reading ahead.</summary>
+    /// <summary>
+    /// Whether the lane may read another message before it delivers one of these. Many fast messages aren't worth reading ahead.
+    /// </summary>
     public bool HasRoom => _last is null || (!_last.NeedsTurn && IsWorthMore);
 
     /// <summary>The message for which the lane waits: for another thread, or for the turn. Null: none.</summary>
@@ -45,7 +47,9 @@ internal sealed class ReadAhead(
     private bool IsWorthMore =>
         _messages.Count < MaximumMessages && _copied < MaximumCopied && _expected >= _messages.Count * DeserializationCost.Slow;
 
-    /// <summary>Whether a message must be added, and not delivered at once: it is behind others, slow, or to be measured.</summary>
+    /// <summary>
+    /// Whether a message must be added, and not delivered at once: it is behind others, slow, or to be measured.
+    /// </summary>
     /// <remarks>A simulated network measures nothing, because a run must not depend on the speed of the machine.</remarks>
     public bool MustAdd(InboundPart type) => _messages.Count > 0
         || (_maximumHelpers > 0 && !type.IsBytes && type.Cost.IsDue() && !isSimulated);
@@ -173,8 +177,8 @@ internal sealed class ReadAhead(
     }
 
     /// <summary>
-    /// Requests another thread if there is enough work besides the message that the lane takes next. A thread without work spins for some ten
-    /// microseconds before it sleeps, and waking it takes time, too.
+    /// Requests another thread if there is enough work besides the message that the lane takes next. A thread without work spins
+    /// for some ten microseconds before it sleeps, and waking it takes time, too.
     /// </summary>
     private void RequestHelp(long expected)
     {
@@ -190,7 +194,9 @@ internal sealed class ReadAhead(
     }
 }
 
-/// <summary>A message that a lane has read and not delivered. One thread deserializes it, and the lane's thread does the rest.</summary>
+/// <summary>
+/// A message that a lane has read and not delivered. One thread deserializes it, and the lane's thread does the rest.
+/// </summary>
 internal sealed record PendingMessage(InboundPart Recipient, InboundPart? Sender, InboundPart Type, ArraySegment<byte> Payload)
 {
     private volatile bool _isDeserialized = Type.IsBytes;
@@ -229,7 +235,9 @@ internal sealed record PendingMessage(InboundPart Recipient, InboundPart? Sender
     /// <summary>How long it took, in ticks of <see cref="Stopwatch"/>.</summary>
     public long Elapsed { get; private set; }
 
-    /// <summary>Copies a payload from the lane's buffer. A new array is slower, because its memory isn't in the processor's cache.</summary>
+    /// <summary>
+    /// Copies a payload from the lane's buffer. A new array is slower, because its memory isn't in the processor's cache.
+    /// </summary>
     public static PendingMessage Copy(in MessageParts parts, ReadOnlySpan<byte> payload)
     {
         if (parts.Type.Reader is not { } reader)
@@ -240,7 +248,8 @@ internal sealed record PendingMessage(InboundPart Recipient, InboundPart? Sender
     }
 
     /// <summary>Takes over a rented array.</summary>
-    public static PendingMessage Rented(in MessageParts parts, ArraySegment<byte> payload, IPayloadReader reader, int copied = 0) =>
+    public static PendingMessage Rented(
+        in MessageParts parts, ArraySegment<byte> payload, IPayloadReader reader, int copied = 0) =>
         new(parts.Recipient, parts.Sender, parts.Type, payload) { Reader = reader, Copied = copied };
 
     /// <summary>Called once, when the message is delivered or reported.</summary>

@@ -4,8 +4,8 @@ using ActorUdp.Messaging;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Finds the actors that receive the answers to <c>Ask</c>. Each has a path of its own and is used once, so that Akka's caches don't help. Remembers the
-/// node of the last one, which parses most of the path only once. Owned by a lane.
+/// Finds the actors that receive the answers to <c>Ask</c>. Each has a path of its own and is used once, so that Akka's caches
+/// don't help. Remembers the node of the last one, which parses most of the path only once. Owned by a lane.
 /// </summary>
 /// <param name="refs">What references share.</param>
 /// <param name="askerAt">Returns the process of the callers at an address; null if it isn't known.</param>

@@ -33,10 +33,14 @@ internal readonly struct OutboundWireRecord
     /// <summary>The compressed payload, for a node that allows it; null if there is none.</summary>
     public byte[]? Compressed { get; init; }
 
-    /// <summary>The only process that may get the payload, because others may get messages of this type in another format; null: any.</summary>
+    /// <summary>
+    /// The only process that may get the payload, because others may get messages of this type in another format; null: any.
+    /// </summary>
     public Incarnation? Reader { get; init; }
 
-    /// <summary>The formats from which one is chosen when it is known which process gets the message; null: there is no choice.</summary>
+    /// <summary>
+    /// The formats from which one is chosen when it is known which process gets the message; null: there is no choice.
+    /// </summary>
     public FormatChoice? Choice { get; init; }
 
     /// <summary>
@@ -104,8 +108,8 @@ internal sealed record StoredMessage(int? Lane = null, Asker? Asker = null)
 }
 
 /// <summary>
-/// A message that concerns several lanes, and its markers or latches on the other lanes. They are useful only on the same connection: a
-/// receiver must not wait for what was lost with an earlier one. Owned by the sender's turn. The two parts of a
+/// A message that concerns several lanes, and its markers or latches on the other lanes. They are useful only on the same
+/// connection: a receiver must not wait for what was lost with an earlier one. Owned by the sender's turn. The two parts of a
 /// barrier may be queued by different threads, one after the other.
 /// </summary>
 internal sealed class Checkpoint

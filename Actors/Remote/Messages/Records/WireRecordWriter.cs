@@ -58,15 +58,24 @@ internal static class WireRecordWriter
         head[0] = (byte)WireRecordKind.Message;
         var length = 1;
         var allowsSiblings = parameters.Epoch != 0;
-        if (OutboundReference.TryWriteKnown(recipient, numbers.Headings, allowsSiblings, head[length..]) is not (> 0 and var first))
+        if (OutboundReference.TryWriteKnown(
+            recipient, numbers.Headings, allowsSiblings, head[length..]) is not (> 0 and var first))
+        {
             return null;
+        }
         length += first;
         head[length] = 0;
-        if ((sender is null ? 1 : OutboundReference.TryWriteKnown(sender, numbers.Senders, allowsSiblings, head[length..])) is not (> 0 and var second))
+        if ((sender is null ? 1 : OutboundReference.TryWriteKnown(sender, numbers.Senders, allowsSiblings, head[length..]))
+            is not (> 0 and var second))
+        {
             return null;
+        }
         length += second;
-        if (OutboundReference.TryWriteKnown(type, numbers.Headings, allowsSiblings: false, head[length..]) is not (> 0 and var third))
+        if (OutboundReference.TryWriteKnown(
+            type, numbers.Headings, allowsSiblings: false, head[length..]) is not (> 0 and var third))
+        {
             return null;
+        }
         var result = link.Send(content with { Head = head[..(length + third)], Epoch = parameters.Epoch, Revision = revision });
         return result == SendResult.StaleEpoch ? null : result;
     }

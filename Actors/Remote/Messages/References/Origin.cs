@@ -41,5 +41,7 @@ internal abstract class Origin(InboundLink link, PeerProcess? process)
 
     /// <summary>The dialer's process, if it has an address. Null: the dialer only forwards questions from there.</summary>
     public Asker? AskerAt(Address address) =>
-        AkkaAddresses.TryToPeer(address, out var name) && name == link.Peer ? new(link.Connection.Peer.Uid, link.AcceptedAt) : null;
+        AkkaAddresses.TryToPeer(address, out var name) && name == link.Peer
+            ? new(link.Connection.Peer.Uid, link.AcceptedAt)
+            : null;
 }

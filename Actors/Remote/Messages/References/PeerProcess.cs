@@ -19,9 +19,12 @@ internal abstract class PeerProcess(PeerAddress name, PeerAddress alias, ulong u
     public ulong Uid => uid;
 
     /// <summary>The process whose message this thread delivers, if an address in that message is its own.</summary>
-    public static PeerProcess? Sending(Address address) => Origin.Current?.Process is { } from && from.Owns(address) ? from : null;
+    public static PeerProcess? Sending(Address address) =>
+        Origin.Current?.Process is { } from && from.Owns(address) ? from : null;
 
-    /// <summary>Whether a reference in one of its messages is to its own actor. The first such one names its actor system.</summary>
+    /// <summary>
+    /// Whether a reference in one of its messages is to its own actor. The first such one names its actor system.
+    /// </summary>
     public bool Owns(Address address)
     {
         if (address.Port != name.Port || !address.Host.AsSpan().Trim("[]").Equals(name.Host, StringComparison.OrdinalIgnoreCase))

@@ -34,7 +34,8 @@ internal class UdpActorRef : RemoteActorRef
     /// <param name="props">The properties of an actor that this node deploys; otherwise null.</param>
     /// <param name="deploy">The deployment of an actor that this node deploys; otherwise null.</param>
     public UdpActorRef(
-        RemoteRefs refs, Address localAddress, ActorPath path, IInternalActorRef? parent = null, Props? props = null, Deploy? deploy = null)
+        RemoteRefs refs, Address localAddress, ActorPath path,
+        IInternalActorRef? parent = null, Props? props = null, Deploy? deploy = null)
         : base(refs.Transport, localAddress, path, parent ?? ActorRefs.Nobody, props ?? AkkaProps.None, deploy ?? Deploy.None)
     {
         _refs = refs;
@@ -46,12 +47,16 @@ internal class UdpActorRef : RemoteActorRef
         Asker = _caller is null || Callers.IsUnique(_caller) ? null : Asker.Unknown;
     }
 
-    /// <summary>A reference to an actor that waits for the answer to an <c>Ask</c>. Each is used once, so this must be cheap.</summary>
+    /// <summary>
+    /// A reference to an actor that waits for the answer to an <c>Ask</c>. Each is used once, so this must be cheap.
+    /// </summary>
     /// <param name="refs">What references share.</param>
     /// <param name="parent">The parent of all such actors of its node.</param>
     /// <param name="name">Its name.</param>
     public UdpActorRef(RemoteRefs refs, TemporaryParent parent, string name)
-        : base(refs.Transport, parent.LocalAddress, new ChildActorPath(parent.Path, name, ActorCell.UndefinedUid), ActorRefs.Nobody, AkkaProps.None, Deploy.None)
+        : base(
+            refs.Transport, parent.LocalAddress, new ChildActorPath(parent.Path, name, ActorCell.UndefinedUid),
+            ActorRefs.Nobody, AkkaProps.None, Deploy.None)
     {
         _refs = refs;
         Introducer = Origin.Current?.Link.Introducer;
@@ -74,8 +79,8 @@ internal class UdpActorRef : RemoteActorRef
     public int Lane => _lane == UnknownLane ? Locate().Lane : _lane;
 
     /// <summary>
-    /// Whether this is the transport's supervisor at another node. Messages to it always take Akka's own remoting, because they decide how the
-    /// others travel.
+    /// Whether this is the transport's supervisor at another node. Messages to it always take Akka's own remoting, because they
+    /// decide how the others travel.
     /// </summary>
     public bool IsSupervisor { get; }
 
@@ -181,13 +186,18 @@ internal class UdpActorRef : RemoteActorRef
     {
         if (Asker is not null)
             return message is ISystemMessage ? null : Asker;
-        if (message is ActorSelectionMessage { Elements: [SelectChildName { Name: RemotingInternals.Temporary }, SelectChildName to] })
+        if (message
+            is ActorSelectionMessage { Elements: [SelectChildName { Name: RemotingInternals.Temporary }, SelectChildName to] })
+        {
             return Callers.IsUnique(to.Name) ? null : Asker.Unknown;
+        }
         return null;
     }
 
     public override IActorRef GetChild(IReadOnlyList<string> name) =>
-        name is [] or ["..", ..] ? base.GetChild(name) : new UdpActorRef(_refs, LocalAddressToUse, Path / name) { Process = Process };
+        name is [] or ["..", ..]
+            ? base.GetChild(name)
+            : new UdpActorRef(_refs, LocalAddressToUse, Path / name) { Process = Process };
 
     public override void SendSystemMessage(ISystemMessage message)
     {

@@ -12,7 +12,8 @@ namespace ActorUdp.Endpoints;
 /// <param name="peer">The other node.</param>
 /// <param name="kind">What the actor is, for reports.</param>
 /// <param name="restarts">Counts the failures of all instances.</param>
-internal abstract class EndpointActor(EndpointLink link, PeerAddress peer, EndpointKind kind, RestartBudget restarts) : UntypedActor
+internal abstract class EndpointActor(EndpointLink link, PeerAddress peer, EndpointKind kind, RestartBudget restarts)
+    : UntypedActor
 {
     // Duration of a turn in nanoseconds. Longer turns delay received datagrams and urgent messages; shorter ones cost more
     // wake-ups.
@@ -89,7 +90,9 @@ internal abstract class EndpointActor(EndpointLink link, PeerAddress peer, Endpo
         if (restarts.Next(now) is not { } delay)
         {
             var within = SettingUnits.Format(Services.Settings.RestartWithin);
-            GiveUp($"more than {Services.Settings.RestartMaximum} failures within {within} (see {SettingKeys.Section}.restart)", reason);
+            GiveUp(
+                $"more than {Services.Settings.RestartMaximum} failures within {within} (see {SettingKeys.Section}.restart)",
+                reason);
             return;
         }
 
@@ -112,8 +115,8 @@ internal abstract class EndpointActor(EndpointLink link, PeerAddress peer, Endpo
 
     /// <summary>Whether the turn has used up its time, so that other actors should run.</summary>
     /// <remarks>
-    /// Call it between batches. A batch is what one system call carries, and may be a single datagram. Ending a turn within one would
-    /// cost a further system call, acknowledgement and wake-up of the recipients.
+    /// Call it between batches. A batch is what one system call carries, and may be a single datagram. Ending a turn within one
+    /// would cost a further system call, acknowledgement and wake-up of the recipients.
     /// </remarks>
     /// <param name="batches">The number of batches in this turn so far. The clock is read for every second one.</param>
     /// <param name="since">When the turn began.</param>
@@ -155,7 +158,9 @@ internal abstract class EndpointActor(EndpointLink link, PeerAddress peer, Endpo
     }
 }
 
-/// <summary>The back-off after failures of an actor, and the limit of its restarts (<c>actor-udp.restart</c>). Not thread-safe.</summary>
+/// <summary>
+/// The back-off after failures of an actor, and the limit of its restarts (<c>actor-udp.restart</c>). Not thread-safe.
+/// </summary>
 internal sealed class RestartBudget(UdpSettings settings)
 {
     private readonly Queue<MonotonicNanos> _failures = new();

@@ -6,16 +6,17 @@ namespace ActorUdp.Endpoints;
 /// <remarks>
 /// <para><b>What wakes it:</b> a new link that needs its actor, a child that has stopped, or the shutdown of the node.</para>
 /// <para>
-/// <b>What it owns:</b> only its children. It restarts each one that throws, and no other. The child itself decides whether it has
-/// failed too often (<see cref="EndpointActor"/>).
+/// <b>What it owns:</b> only its children. It restarts each one that throws, and no other. The child itself decides whether it
+/// has failed too often (<see cref="EndpointActor"/>).
 /// </para>
 /// <para>
-/// <b>What a restart keeps:</b> no connection. All children stop, and their unacknowledged messages are reported. The listener binds
-/// the same port again, and the next message to a peer dials it again.
+/// <b>What a restart keeps:</b> no connection. All children stop, and their unacknowledged messages are reported. The listener
+/// binds the same port again, and the next message to a peer dials it again.
 /// </para>
 /// </remarks>
 internal sealed class EndpointSupervisor(
-    NodeServices services, EndpointThreads threads, OutboundLinks outbound, InboundLinks inbound, Props listener, EndpointProps endpoints)
+    NodeServices services, EndpointThreads threads, OutboundLinks outbound,
+    InboundLinks inbound, Props listener, EndpointProps endpoints)
     : UntypedActor, IWithTimers
 {
     // What senders get for closing their connections, in addition to the time for the flush.

@@ -9,8 +9,9 @@ namespace ActorUdp.Endpoints;
 /// <summary>The actor that owns the node's socket, and accepts connections.</summary>
 /// <remarks>
 /// <para>
-/// <b>What wakes it:</b> a dialer that has proved its address, a datagram of a TLS handshake, a failed socket, or a timer. Datagrams
-/// of connections don't pass its mailbox. It starts the socket with a <see cref="DatagramRouter"/>, which brings them to their actors.
+/// <b>What wakes it:</b> a dialer that has proved its address, a datagram of a TLS handshake, a failed socket, or a timer.
+/// Datagrams of connections don't pass its mailbox. It starts the socket with a <see cref="DatagramRouter"/>, which brings them
+/// to their actors.
 /// </para>
 /// <para><b>What it owns:</b> the socket, and the handshakes that haven't ended.</para>
 /// <para><b>What a restart keeps:</b> the handshakes and all connections. It binds the same port again.</para>
@@ -114,7 +115,9 @@ internal sealed class Listener(
             Schedule(Chore.FindSharedAddresses, SharedAddresses.Delay);
     }
 
-    /// <summary>What a full socket refuses is sent again after the retry interval, or when the dialer repeats its Hello.</summary>
+    /// <summary>
+    /// What a full socket refuses is sent again after the retry interval, or when the dialer repeats its Hello.
+    /// </summary>
     private void Transmit(MonotonicNanos now)
     {
         while (handshakes.Endpoint.PollTransmit(_buffer, now, out var path) is > 0 and var length)

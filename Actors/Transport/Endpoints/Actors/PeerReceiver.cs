@@ -4,11 +4,13 @@ using ActorUdp.Sockets;
 
 namespace ActorUdp.Endpoints;
 
-/// <summary>The actor that receives from one peer. The supervisor starts it when the listener has accepted a connection.</summary>
+/// <summary>
+/// The actor that receives from one peer. The supervisor starts it when the listener has accepted a connection.
+/// </summary>
 /// <remarks>
 /// <para>
-/// <b>What wakes it:</b> the <see cref="DatagramRouter"/>, which has put datagrams into the queue of its <see cref="InboundLink"/>;
-/// a repeated Hello; a timeout; or a lane that has room again. Its mailbox only gets these wake-ups.
+/// <b>What wakes it:</b> the <see cref="DatagramRouter"/>, which has put datagrams into the queue of its
+/// <see cref="InboundLink"/>; a repeated Hello; a timeout; or a lane that has room again. Its mailbox only gets these wake-ups.
 /// </para>
 /// <para><b>What it owns:</b> the connection, with the parts of messages that have arrived.</para>
 /// <para>

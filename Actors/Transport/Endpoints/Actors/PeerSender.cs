@@ -11,9 +11,9 @@ namespace ActorUdp.Endpoints;
 /// </para>
 /// <para><b>What it owns:</b> all that this node knows about the peer. Other threads post requests to the link.</para>
 /// <para>
-/// <b>What a restart keeps:</b> the link, with the connection and all messages. Only the socket and datagrams that haven't left are
-/// lost, and loss recovery repeats those. But an exception inside the connection may leave data that counts as sent, and that no
-/// packet has. That connection is replaced, and <see cref="EndpointActor"/> says when the actor gives up. In both cases, the
+/// <b>What a restart keeps:</b> the link, with the connection and all messages. Only the socket and datagrams that haven't left
+/// are lost, and loss recovery repeats those. But an exception inside the connection may leave data that counts as sent, and that
+/// no packet has. That connection is replaced, and <see cref="EndpointActor"/> says when the actor gives up. In both cases, the
 /// unacknowledged messages are reported, and the next message dials again.
 /// </para>
 /// </remarks>
@@ -34,7 +34,8 @@ internal sealed class PeerSender : EndpointActor, ISender
     // Whether an exception may leave the connection half changed, or lose one of its events.
     private bool _isChanging;
 
-    public PeerSender(OutboundLink link, RestartBudget restarts, OutboundLinks outbound, InboundLinks inbound, MeteredNode metered)
+    public PeerSender(
+        OutboundLink link, RestartBudget restarts, OutboundLinks outbound, InboundLinks inbound, MeteredNode metered)
         : base(link, link.Peer, EndpointKind.Sender, restarts)
     {
         using var owned = link.Owner.Enter();

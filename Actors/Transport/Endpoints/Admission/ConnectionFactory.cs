@@ -31,7 +31,9 @@ internal sealed class ConnectionFactory(
             SeriesWith = uid => identity.SeriesWith(uid, name),
         };
         var dialed = name.IsUnadvertised || isWebSocket ? "" : name.HostAndPort;
-        var tls = services.Tls is { Node.DialsTls: true } context ? new OutboundTls(() => context.Dial(name, () => sender?.Wake()), dialed) : null;
+        var tls = services.Tls is { Node.DialsTls: true } context
+            ? new OutboundTls(() => context.Dial(name, () => sender?.Wake()), dialed)
+            : null;
         return new(services.Protocol, announced, connections.NewId, services.NewId(), services.Clock.Now, tls)
         {
             Refuses = uid => refused.IsBlocked(peer, uid) || refused.IsBlocked(name, uid),

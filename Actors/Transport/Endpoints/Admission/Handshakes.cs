@@ -33,7 +33,8 @@ internal sealed class Handshakes(
         var tls = services.Tls;
         var handshake = new ListenerHandshake(services.Protocol, identity.Announced, NewKey(), ResetKey()) { Tls = Policy() };
         Endpoint = new(
-            services.Protocol, identity.Announced, handshake, connections, services.NewId, path => tls!.Accept(path.ToString()!, link.Wake))
+            services.Protocol, identity.Announced, handshake, connections, services.NewId,
+            path => tls!.Accept(path.ToString()!, link.Wake))
         {
             AllowsRenewal = tls is { Node.HasMode: true },
             Refuses = Refuses,
@@ -95,8 +96,8 @@ internal sealed class Handshakes(
     };
 
     /// <summary>
-    /// The key is the same after a restart of the process, so that peers detect the restart at once. Without an advertised address,
-    /// nothing distinguishes this node from others.
+    /// The key is the same after a restart of the process, so that peers detect the restart at once. Without an advertised
+    /// address, nothing distinguishes this node from others.
     /// </summary>
     private byte[] ResetKey()
     {

@@ -51,7 +51,8 @@ internal sealed class RefusedPeers(NodeServices services)
     /// <param name="reject">The reason in the peer's Reject, if it has sent one.</param>
     /// <param name="isInbound">Whether the peer has dialed.</param>
     /// <param name="longer">By how many nanoseconds the next attempt may take longer than usual.</param>
-    public void Add(PeerAddress peer, bool isRequested, string text, RejectReason? reject = null, bool isInbound = false, long longer = 0)
+    public void Add(
+        PeerAddress peer, bool isRequested, string text, RejectReason? reject = null, bool isInbound = false, long longer = 0)
     {
         var now = Now;
         if (!_last.ContainsKey(peer))

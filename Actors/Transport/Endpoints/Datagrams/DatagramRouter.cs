@@ -9,14 +9,15 @@ using ActorUdp.Sockets;
 namespace ActorUdp.Endpoints;
 
 /// <summary>
-/// Brings received datagrams to their actors. Each socket has its own router, which only the thread that receives from that socket
-/// calls. The listener actor starts the one for the node's port.
+/// Brings received datagrams to their actors. Each socket has its own router, which only the thread that receives from that
+/// socket calls. The listener actor starts the one for the node's port.
 /// </summary>
 /// <remarks>
 /// A datagram of a connection goes to the queue of its link. That queue is limited, and what exceeds it is dropped and counted.
-/// After each batch, the router wakes the links that got some: each tells its actor one <see cref="Wake"/>, unless one is on its way.
-/// The actor then takes the datagrams in its method <c>Work</c>: <see cref="PeerReceiver"/> takes messages, and <see cref="PeerSender"/>
-/// acknowledgements. A connection gets its link and its actor when the listener actor has accepted its dialer.
+/// After each batch, the router wakes the links that got some: each tells its actor one <see cref="Wake"/>, unless one is on its
+/// way. The actor then takes the datagrams in its method <c>Work</c>: <see cref="PeerReceiver"/> takes messages, and
+/// <see cref="PeerSender"/> acknowledgements. A connection gets its link and its actor when the listener actor has accepted its
+/// dialer.
 /// </remarks>
 /// <param name="services">Those of this node.</param>
 /// <param name="connections">Has the links by the connection IDs in datagrams.</param>
@@ -26,7 +27,8 @@ namespace ActorUdp.Endpoints;
 /// <param name="owner">Is told about errors of the socket; null: nobody is.</param>
 internal sealed class DatagramRouter(
     NodeServices services, ConnectionTable<EndpointLink, InboundLink> connections, Handshakes handshakes,
-    ConcurrentDictionary<ulong, TaskCompletionSource<ulong>> probes, IDatagramSocket socket, SocketOwner? owner) : IDatagramHandler
+    ConcurrentDictionary<ulong, TaskCompletionSource<ulong>> probes, IDatagramSocket socket, SocketOwner? owner)
+    : IDatagramHandler
 {
     // The links that have got datagrams in this batch.
     private readonly List<EndpointLink> _touched = [];
@@ -113,12 +115,18 @@ internal sealed class DatagramRouter(
                 services.Counters.Sent(result.ReplyLength);
         }
 
-        // A client may claim an address that leads here. If Akka's messages are lost instead, their dead letters give this reason.
+        // A client may claim an address that leads here. If Akka's messages are lost instead, their dead letters give this
+        // reason.
         var isExpected = result.Rejection?.Reason == RejectReason.SelfConnect && services.Remoting is not null;
         if (result.Rejection is { } rejection && !isExpected)
+        {
             handshakes.OnRejected(ArrivalPath.Copy(socket, source), result.Rejected!, rejection);
-        else if (result.Dialer is { } dialer && endpoint.TryAdd(dialer, HostCounts.HostOf(source), ArrivalPath.Copy(socket, source)))
+        }
+        else if (result.Dialer is { } dialer
+            && endpoint.TryAdd(dialer, HostCounts.HostOf(source), ArrivalPath.Copy(socket, source)))
+        {
             handshakes.Link.Wake();
+        }
         return result.Verdict;
     }
 }

@@ -25,7 +25,8 @@ internal sealed class UdpProbe : IDatagramHandler, IDisposable
     /// <param name="to">Its address.</param>
     /// <param name="report">Gets Akka's UID of the process that answers; null if the port is closed.</param>
     /// <exception cref="SocketException">There is no route, or no socket.</exception>
-    public UdpProbe(ConnectionFactory connections, RoutedSockets sockets, PeerAddress peer, IPEndPoint to, Action<AkkaUid?> report)
+    public UdpProbe(
+        ConnectionFactory connections, RoutedSockets sockets, PeerAddress peer, IPEndPoint to, Action<AkkaUid?> report)
     {
         (_id, _hello) = connections.CreateProbe(peer);
         _to = to.Serialize();

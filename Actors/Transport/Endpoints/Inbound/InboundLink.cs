@@ -66,10 +66,14 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     /// <summary>The validated path to the peer, which acknowledgements take.</summary>
     public ArrivalPath Path { get; private set; }
 
-    /// <summary>Whether it arrives on a flow that the peer has opened. One that began on a flow of this node may have moved.</summary>
+    /// <summary>
+    /// Whether it arrives on a flow that the peer has opened. One that began on a flow of this node may have moved.
+    /// </summary>
     public bool HasOwnFlow => Alias is not null && (!Connection.Peer.IsOverFlow || Path.Socket is ListenerSocket);
 
-    /// <summary>Whether a sender uses the flow over UDP, and its datagrams don't arrive. Only the dialer can open TCP instead.</summary>
+    /// <summary>
+    /// Whether a sender uses the flow over UDP, and its datagrams don't arrive. Only the dialer can open TCP instead.
+    /// </summary>
     public bool IsFlowStuck => Volatile.Read(ref _stuckSenders) > 0 && !Path.IsTcp;
 
     /// <summary>Whether datagrams still arrive. A peer that crashes or dials again leaves a silent connection.</summary>
@@ -139,7 +143,9 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     /// <summary>Returns the destination of the requested Welcome and clears the request; null if there is none.</summary>
     public ArrivalPath? TakeWelcomeRequest() => Interlocked.Exchange(ref _welcomeRequest, null);
 
-    /// <summary>Calls an action when Akka's messages in the datagrams so far are delivered, or when the link is removed.</summary>
+    /// <summary>
+    /// Calls an action when Akka's messages in the datagrams so far are delivered, or when the link is removed.
+    /// </summary>
     public void AfterDelivery(Action delivered)
     {
         LazyInitializer.EnsureInitialized(ref _afterDelivery).Enqueue(delivered);
@@ -175,7 +181,9 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     /// <summary>A message for the application has arrived. Called by the receiver actor.</summary>
     public void OnHeard() => Volatile.Write(ref _heardAt, Services.Clock.Now.Value);
 
-    /// <summary>Lets other threads see what the connection has learned from its datagrams. Called by the receiver actor.</summary>
+    /// <summary>
+    /// Lets other threads see what the connection has learned from its datagrams. Called by the receiver actor.
+    /// </summary>
     /// <returns>Whether the path has changed.</returns>
     public bool Publish()
     {
@@ -197,7 +205,9 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
         Connection.Budget = budget;
     }
 
-    /// <summary>The next event of the connection, which stays until <see cref="TakeEvent"/>. Called by the receiver actor.</summary>
+    /// <summary>
+    /// The next event of the connection, which stays until <see cref="TakeEvent"/>. Called by the receiver actor.
+    /// </summary>
     public InboundEvent? PeekEvent()
     {
         if (_nextEvent is null && Connection.PollEvent(out var next))

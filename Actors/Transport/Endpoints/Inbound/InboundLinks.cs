@@ -18,7 +18,9 @@ internal sealed class InboundLinks(
     /// <summary>The connections whose dialers advertise an address, or have it as their alias. The newest first.</summary>
     public InboundLink[] DialersAt(PeerAddress peer) => _dialers.GetValueOrDefault(peer, []);
 
-    /// <summary>The connection whose flow leads to a peer without an address. A process may have left earlier ones behind.</summary>
+    /// <summary>
+    /// The connection whose flow leads to a peer without an address. A process may have left earlier ones behind.
+    /// </summary>
     public InboundLink? FlowOf(PeerAddress unadvertised) => DialersAt(unadvertised) switch
     {
         [var only] => only,
@@ -29,7 +31,8 @@ internal sealed class InboundLinks(
     public ArrivalPath? PathTo(PeerAddress unadvertised) => FlowOf(unadvertised)?.Path;
 
     /// <summary>The address that users see for a peer. For an alias, it is the one that the process claims.</summary>
-    public PeerAddress NameOf(PeerAddress peer) => peer.IsUnadvertised && DialersAt(peer) is [var dialer, ..] ? dialer.Peer : peer;
+    public PeerAddress NameOf(PeerAddress peer) =>
+        peer.IsUnadvertised && DialersAt(peer) is [var dialer, ..] ? dialer.Peer : peer;
 
     /// <summary>The connection for which this node has chosen an ID.</summary>
     public InboundLink? Find(ulong connectionId) => connections.Find(connectionId) as InboundLink;

@@ -7,7 +7,8 @@ namespace ActorUdp.Endpoints;
 /// <summary>
 /// An inbound connection whose messages name peers, as their sender or as the dialer's advertised address. Replies make this node
 /// dial such a peer, and an attacker can name any address. So peers that haven't answered are limited: together, they get at most
-/// three times the bytes received from the connection (RFC 9000, section 8.1). Their number per host is limited, too. Thread-safe.
+/// three times the bytes received from the connection (RFC 9000, section 8.1). Their number per host is limited, too.
+/// Thread-safe.
 /// </summary>
 /// <param name="host">The dialer's host.</param>
 /// <param name="dialer">The dialer's advertised address.</param>

@@ -59,7 +59,12 @@ internal sealed class PeerSecurity(NodeServices services, OutboundLinks outbound
             yield break;
         }
         foreach (var peer in services.Remoting?.AkkaRemotePeers ?? [])
-            yield return new(peer, Kind.Stream, null) { IssuerName = services.Tls?.Node.DialsTls == true ? Issuer.Unknown : Issuer.None };
+        {
+            yield return new(peer, Kind.Stream, null)
+            {
+                IssuerName = services.Tls?.Node.DialsTls == true ? Issuer.Unknown : Issuer.None,
+            };
+        }
     }
 
     /// <summary>The other members that aren't down; null if this node is in no cluster.</summary>
@@ -86,7 +91,9 @@ internal sealed class PeerSecurity(NodeServices services, OutboundLinks outbound
     private string? FindMissing(ILookup<PeerAddress, Connection> connections)
     {
         var members = OtherMembers();
-        var seeds = services.Remoting is null ? 0 : services.System.Settings.Config.GetStringList("akka.cluster.seed-nodes", []).Count;
+        var seeds = services.Remoting is null
+            ? 0
+            : services.System.Settings.Config.GetStringList("akka.cluster.seed-nodes", []).Count;
         if (members is null ? seeds > 0 : members is [] && seeds > 1)
             return "this node is in no cluster with its seed nodes";
 
@@ -95,9 +102,11 @@ internal sealed class PeerSecurity(NodeServices services, OutboundLinks outbound
         bool Has(PeerAddress peer, Kind kind) => connections[peer].Any(one => one.Kind == kind);
 
         // A node without other members may be trying to join those that Akka sends to.
-        var used = outbound.Where(link => link is { AkkaLink.IsUsed: true, Peer.IsUnadvertised: false }).Select(link => link.Peer);
+        var used = outbound.Where(link => link is { AkkaLink.IsUsed: true, Peer.IsUnadvertised: false }).Select(link =>
+            link.Peer);
         var missing = (members is [_, ..] ? members : used)
-            .Where(peer => !(overAkkaRemote.Contains(peer) ? Has(peer, Kind.Stream) : Has(peer, Kind.Outbound) && Has(peer, Kind.Inbound)))
+            .Where(peer =>
+                !(overAkkaRemote.Contains(peer) ? Has(peer, Kind.Stream) : Has(peer, Kind.Outbound) && Has(peer, Kind.Inbound)))
             .Select(peer => peer.HostAndPort).ToList();
         return missing is [] ? null : $"these nodes aren't connected in both directions: {NodeNames.Of(missing)}";
     }

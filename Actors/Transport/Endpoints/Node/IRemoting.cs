@@ -34,7 +34,9 @@ internal interface IRemoting
     /// <summary>The hosts and ports of the actor system's addresses, that of the default address first.</summary>
     IReadOnlyList<PeerAddress> Addresses { get; }
 
-    /// <summary>Whether the system chooses Akka's port, and the address has another one. Such a client needs no certain port.</summary>
+    /// <summary>
+    /// Whether the system chooses Akka's port, and the address has another one. Such a client needs no certain port.
+    /// </summary>
     bool HasUnknownPort { get; }
 
     /// <summary>Whether the node only listens on loopback, because no setting gives it an address.</summary>
@@ -56,8 +58,8 @@ internal interface IRemoting
     IEnumerable<MemberView> RemovedMembers { get; }
 
     /// <summary>
-    /// Defaults for the transport's settings, among them this node's address. They aren't a part of the actor system's configuration,
-    /// because programs create other systems with it.
+    /// Defaults for the transport's settings, among them this node's address. They aren't a part of the actor system's
+    /// configuration, because programs create other systems with it.
     /// </summary>
     UdpSettings Defaults { get; }
 

@@ -37,10 +37,15 @@ internal interface IAkkaLink
 
     void OnEvent(in ConnectionEvent happened);
 
-    /// <summary>A process that this node has blocked has answered a dial. Called for each answer, also without an event.</summary>
+    /// <summary>
+    /// A process that this node has blocked has answered a dial. Called for each answer, also without an event.
+    /// </summary>
     void OnBlockedProcessAnswered();
 
-    /// <summary>Sends messages again that no process has received, and takes them out of the list. See <see cref="OutboundConnection.TakesBack"/>.</summary>
+    /// <summary>
+    /// Sends messages again that no process has received, and takes them out of the list. See
+    /// <see cref="OutboundConnection.TakesBack"/>.
+    /// </summary>
     void SendAgain(List<(int Lane, byte[] Message)> unread);
 
     /// <summary>The link is removed.</summary>

@@ -18,6 +18,7 @@ internal sealed class LinkConnections(
     }
 
     /// <inheritdoc cref="ConnectionTable{TLink, TInbound}.Route"/>
-    public (ulong Own, ulong Remote) Register(EndpointLink link, OutboundConnection? connection, (ulong Own, ulong Remote) present) =>
+    public (ulong Own, ulong Remote) Register(
+        EndpointLink link, OutboundConnection? connection, (ulong Own, ulong Remote) present) =>
         table.Route(link, connection, present);
 }

@@ -6,8 +6,8 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Endpoints;
 
 /// <summary>
-/// The connection to a peer, with its send queues. It is in <see cref="OutboundLinks"/>, and outlives a restart of its sender actor.
-/// Thread-safe, unless a member belongs to that actor.
+/// The connection to a peer, with its send queues. It is in <see cref="OutboundLinks"/>, and outlives a restart of its sender
+/// actor. Thread-safe, unless a member belongs to that actor.
 /// </summary>
 /// <remarks>
 /// Each piece of what the node knows about the peer has one owner, and only that one changes it:
@@ -43,7 +43,8 @@ internal sealed class OutboundLink : EndpointLink
     private long _portClosedAt = long.MinValue;
 
     public OutboundLink(
-        NodeServices services, EndpointThreads threads, InboundLinks inbound, LinkConnections connections, ListenerSocket listener,
+        NodeServices services, EndpointThreads threads, InboundLinks inbound,
+        LinkConnections connections, ListenerSocket listener,
         RoutedSockets sockets, RefusedPeers refused, ILinkParts parts, PeerAddress peer)
         : base(services, threads, threads.Take(EndpointKind.Sender))
     {
@@ -210,7 +211,9 @@ internal sealed class OutboundLink : EndpointLink
         var result = Connection.Send(message, out var isFirst);
 
         // Only the first message wakes the sender. If that one waits for others, a control message must end the wait.
-        var wakes = isFirst ? !TryGather(message.Lane, result) : message.Lane == LaneIds.Control && _gathering is { IsWaiting: true };
+        var wakes = isFirst
+            ? !TryGather(message.Lane, result)
+            : message.Lane == LaneIds.Control && _gathering is { IsWaiting: true };
         if (wakes)
             WakeToSend();
         return result;
@@ -234,7 +237,9 @@ internal sealed class OutboundLink : EndpointLink
         Wake();
     }
 
-    /// <summary>Flushes and closes the connection. The task completes when the link is removed, and its events are published.</summary>
+    /// <summary>
+    /// Flushes and closes the connection. The task completes when the link is removed, and its events are published.
+    /// </summary>
     public Task Close(CloseReason reason)
     {
         Turn.Close(reason);
@@ -253,9 +258,9 @@ internal sealed class OutboundLink : EndpointLink
     public void OnPortClosed() => Volatile.Write(ref _portClosedAt, Services.Clock.Now.Value);
 
     /// <summary>
-    /// A connection from the peer's address was accepted. If it has another UID, the peer may have restarted, or the address may be
-    /// false. So this connection stays, and the peer is only asked sooner whether it is still the same. If it was unreachable, it
-    /// is dialed at once, and replies are accepted.
+    /// A connection from the peer's address was accepted. If it has another UID, the peer may have restarted, or the address may
+    /// be false. So this connection stays, and the peer is only asked sooner whether it is still the same. If it was unreachable,
+    /// it is dialed at once, and replies are accepted.
     /// </summary>
     public void OnPeerDialed(InboundLink dialer)
     {
@@ -286,8 +291,8 @@ internal sealed class OutboundLink : EndpointLink
     }
 
     /// <summary>
-    /// Like <see cref="OnPeerHeard"/>, for an answer that was refused. The silence in this direction may have been noticed after the
-    /// request had arrived.
+    /// Like <see cref="OnPeerHeard"/>, for an answer that was refused. The silence in this direction may have been noticed after
+    /// the request had arrived.
     /// </summary>
     public bool TryReopenForAnswer() =>
         Array.Find(_inbound.DialersAt(Peer), dialer => dialer.WasHeardRecently) is { } dialer && OnPeerHeard(dialer);
@@ -304,10 +309,14 @@ internal sealed class OutboundLink : EndpointLink
     /// <summary>Called by the sender actor.</summary>
     public void RaiseTransmitting() => Transmitting?.Invoke();
 
-    /// <summary>Lets routers find this link by the IDs of its connection. The sender actor calls it whenever they may have changed.</summary>
+    /// <summary>
+    /// Lets routers find this link by the IDs of its connection. The sender actor calls it whenever they may have changed.
+    /// </summary>
     public void RegisterIds() => _ids = _connections.Register(this, Connection, _ids);
 
-    /// <summary>Ends the connection and reports its unacknowledged messages. Only the sender actor may call it, if there is one.</summary>
+    /// <summary>
+    /// Ends the connection and reports its unacknowledged messages. Only the sender actor may call it, if there is one.
+    /// </summary>
     /// <exception cref="ProtocolInvariantException">The state of the connection is inconsistent.</exception>
     public void Abort(UndeliveredReason reason)
     {

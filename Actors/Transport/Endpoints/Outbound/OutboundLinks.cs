@@ -10,7 +10,8 @@ namespace ActorUdp.Endpoints;
 /// </remarks>
 internal sealed class OutboundLinks(
     NodeServices services, EndpointThreads threads, InboundLinks inbound, LinkConnections connections, ListenerSocket listener,
-    RoutedSockets sockets, RefusedPeers refused, ILinkParts channelParts, ILinkParts? akkaParts) : IReadOnlyCollection<OutboundLink>
+    RoutedSockets sockets, RefusedPeers refused, ILinkParts channelParts, ILinkParts? akkaParts)
+    : IReadOnlyCollection<OutboundLink>
 {
     private readonly ConcurrentDictionary<PeerAddress, OutboundLink> _links = new();
     private IActorRef _supervisor = ActorRefs.Nobody;
@@ -25,7 +26,9 @@ internal sealed class OutboundLinks(
     /// <summary>Returns the link to a peer. If there is none, the peer is dialed.</summary>
     /// <param name="peer">The peer's address.</param>
     /// <param name="introducer">The connection whose messages name the peer; null if the application requested it.</param>
-    /// <param name="keeps">Whether to keep the connection if the application requested it (see <see cref="OutboundLink.IsKept"/>).</param>
+    /// <param name="keeps">
+    /// Whether to keep the connection if the application requested it (see <see cref="OutboundLink.IsKept"/>).
+    /// </param>
     /// <param name="input">Is called for certain by the owner of the link: in its next turn, or when it is removed.</param>
     public OutboundLink Dial(
         PeerAddress peer, Introducer? introducer = null, bool keeps = true, Action<OutboundLink, MonotonicNanos>? input = null)
@@ -74,7 +77,9 @@ internal sealed class OutboundLinks(
             Find(alias)?.Wake();
     }
 
-    /// <summary>A dialer shuts down. Its flow ends with its connection, so it can't close a connection that uses that flow.</summary>
+    /// <summary>
+    /// A dialer shuts down. Its flow ends with its connection, so it can't close a connection that uses that flow.
+    /// </summary>
     public void OnDialerShutdown(InboundLink dialer)
     {
         if (dialer.Alias is not { } alias || Find(dialer.Peer) is not { } link)
@@ -94,7 +99,9 @@ internal sealed class OutboundLinks(
             Find(name)?.Drop(dialer.Alias is null ? UndeliveredReason.ClosedByPeer : UndeliveredReason.Closed);
     }
 
-    /// <summary>Ends the connections with the processes at an address that are <see cref="RefusedPeers.IsBlocked"/> now.</summary>
+    /// <summary>
+    /// Ends the connections with the processes at an address that are <see cref="RefusedPeers.IsBlocked"/> now.
+    /// </summary>
     public void DropRefused(PeerAddress peer)
     {
         if (Find(peer) is { } link && refused.IsBlocked(peer, link.Connection.RemoteUid))
@@ -144,13 +151,24 @@ internal sealed class OutboundLinks(
         connections.Totals.Add(link.Connection);
         var limit = services.Settings.MaximumInboundConnectionsPerHost;
         if (peer.IsUnadvertised && inbound.PathTo(peer) is null)
+        {
             Remove(link, $"{peer} advertises no address and is not connected");
+        }
         else if (!isAllowed)
-            Remove(link, $"{peer} wasn't dialed: messages from one host already name {limit} peers (actor-udp.maximum-inbound-connections-per-host)");
+        {
+            Remove(
+                link,
+                $"{peer} wasn't dialed: messages from one host already name {limit} peers "
+                    + "(actor-udp.maximum-inbound-connections-per-host)");
+        }
         else if (services.IsShuttingDown)
+        {
             Remove(link);
+        }
         else
+        {
             _supervisor.Tell(new StartSender(link), ActorRefs.NoSender);
+        }
     }
 }
 

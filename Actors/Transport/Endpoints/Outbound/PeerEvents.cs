@@ -61,7 +61,8 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
                 OnUndelivered(happened);
                 break;
             case ConnectionEventKind.Watermark:
-                Publish(new Watermark(Peer, ChannelKinds.Of(happened.Lane), happened.IsHighWatermark ? WatermarkLevel.High : WatermarkLevel.Low));
+                Publish(new Watermark(
+                    Peer, ChannelKinds.Of(happened.Lane), happened.IsHighWatermark ? WatermarkLevel.High : WatermarkLevel.Low));
                 break;
             case ConnectionEventKind.ClosedByPeer:
                 HasShutDown = happened.Close == CloseReason.Shutdown;
@@ -112,7 +113,10 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
 
     /// <param name="refusal">Why datagrams are refused; null: nobody listens.</param>
     public void SetRefused(Refusal? refusal) => link.Waits.SetUnavailable(
-        new(Peer, refusal?.Reason ?? UnavailableReason.Refused, refusal?.Text ?? ReasonText.Of(UnavailableReason.Refused, link.Label)));
+        new(
+            Peer,
+            refusal?.Reason ?? UnavailableReason.Refused,
+            refusal?.Text ?? ReasonText.Of(UnavailableReason.Refused, link.Label)));
 
     private string TextOf(in ConnectionEvent rejected) => rejected.Text switch
     {

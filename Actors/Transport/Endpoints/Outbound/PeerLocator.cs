@@ -27,8 +27,8 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
     public bool HasSmallMtu => _hasSmallMtu;
 
     /// <summary>
-    /// Whether datagrams leave from the listener's socket. Other hosts can name any number of peers, which must not use up the file
-    /// descriptors.
+    /// Whether datagrams leave from the listener's socket. Other hosts can name any number of peers, which must not use up the
+    /// file descriptors.
     /// </summary>
     public bool SharesSocket => IsSharingChosen || link.DialLimits.IsForeign;
 
@@ -38,8 +38,8 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
 
     /// <summary>
     /// Where the process is that has connected last and advertises the peer's address; null if there is none. Name servers return
-    /// the old address of a restarted node for a while, and with Akka's own remoting it gets its answers nevertheless. Whoever can
-    /// connect to a node of Akka is trusted anyway. The users of channels aren't.
+    /// the old address of a restarted node for a while, and with Akka's own remoting it gets its answers nevertheless. Whoever
+    /// can connect to a node of Akka is trusted anyway. The users of channels aren't.
     /// </summary>
     public AddressHint? FindHint()
     {
@@ -71,7 +71,9 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
     /// without a hostname. The application means this machine with it, and a received message means the machine of its sender.
     /// </summary>
     /// <param name="endPoint">The peer's address, or that of its host name.</param>
-    /// <returns>Null if only received messages name the peer, and their connections have ended or use Akka's own remoting.</returns>
+    /// <returns>
+    /// Null if only received messages name the peer, and their connections have ended or use Akka's own remoting.
+    /// </returns>
     public IPEndPoint? DestinationOf(IPEndPoint endPoint)
     {
         if (endPoint is UnixEndPoint || !AdvertisedAddress.IsAny(endPoint.Address))
@@ -94,7 +96,9 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
     }
 
     /// <summary>Whether the peer responds over UDP. Not on the transport's thread, because sockets call listeners.</summary>
-    /// <param name="addresses">How many addresses are asked in turn: the one that it has connected from, and those of its name.</param>
+    /// <param name="addresses">
+    /// How many addresses are asked in turn: the one that it has connected from, and those of its name.
+    /// </param>
     /// <param name="uid">The process that must answer; 0: any.</param>
     public async Task<bool> RespondsAsync(int addresses, ulong uid = 0)
     {
@@ -167,7 +171,8 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
 
     private async Task<ulong> ProbeAsync(IDatagramSocket socket, SocketAddress to, Task? refused)
     {
-        var (uid, error) = await sockets.ProbeAsync(link.Peer, socket, to, link.Connection.MinimumRtt, refused).ConfigureAwait(false);
+        var (uid, error) = await sockets.ProbeAsync(link.Peer, socket, to, link.Connection.MinimumRtt, refused)
+            .ConfigureAwait(false);
         _hasSmallMtu = error == SocketError.MessageSize;
         return uid;
     }

@@ -8,8 +8,8 @@ namespace ActorUdp.Endpoints;
 
 /// <summary>
 /// The socket and the address for a sender's datagrams: its own connected socket, the listener's, that of the second path, or the
-/// one on which a peer without an advertised address has connected. It does what <see cref="PeerDialing"/> decides. The last socket
-/// that got answers stays open until another one does. Owned by the sender actor.
+/// one on which a peer without an advertised address has connected. It does what <see cref="PeerDialing"/> decides. The last
+/// socket that got answers stays open until another one does. Owned by the sender actor.
 /// </summary>
 internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, ListenerSocket listener, RoutedSockets sockets)
 {
@@ -62,7 +62,8 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
 
     private AddressSearch Search => link.Dialing.Search;
 
-    // Whether a turn on the thread pool will open a socket. Answers to datagrams that leave before would be lost with the old one.
+    // Whether a turn on the thread pool will open a socket. Answers to datagrams that leave before would be lost with the old
+    // one.
     private bool IsOpening => _next is not null && (_socket is null || MustReplaceSocket);
 
     private bool IsBroken => _own is not null && ReferenceEquals(_broken, _own.Socket);
@@ -171,13 +172,15 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
                 if (_secondPath is null)
                     link.OnPortClosed();
                 return SendOutcome.Unreachable;
-            case SocketError.HostUnreachable or SocketError.NetworkUnreachable or SocketError.HostDown or SocketError.NetworkDown or SocketError.AccessDenied:
+            case SocketError.HostUnreachable or SocketError.NetworkUnreachable
+                or SocketError.HostDown or SocketError.NetworkDown or SocketError.AccessDenied:
                 _services.Counters.SendError();
                 Problem = EndPoint is UnixEndPoint
                     ? new(UnavailableReason.Refused, $"this process may not write to {EndPoint}")
                     : Refusal.Of(link.Peer.Host, link.Label, error);
                 return SendOutcome.Unreachable;
-            case SocketError.InvalidArgument or SocketError.AddressNotAvailable or SocketError.NotConnected or SocketError.DestinationAddressRequired:
+            case SocketError.InvalidArgument or SocketError.AddressNotAvailable or SocketError.NotConnected
+                or SocketError.DestinationAddressRequired:
                 // This machine has lost the local address of the socket.
                 _broken = _own?.Socket;
                 goto default;
@@ -384,7 +387,11 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
             return;
         Search.OnFound(link.Connection, now);
         if (error is not null || Problem?.Reason == UnavailableReason.Unresolvable)
-            Problem = error is null ? null : new(UnavailableReason.Unresolvable, ReasonText.OfName(link.Peer.Host, error.Message));
+        {
+            Problem = error is null
+                ? null
+                : new(UnavailableReason.Unresolvable, ReasonText.OfName(link.Peer.Host, error.Message));
+        }
         if (_secondPath is null && error is null)
             Use(lookup.Result);
         else if (_socket is null)

@@ -1,8 +1,8 @@
 namespace ActorUdp.Endpoints;
 
 /// <summary>
-/// The tasks that wait for a peer: for its connection, for acknowledgements, or for space. Any thread may begin to wait. The sender
-/// actor calls the other methods.
+/// The tasks that wait for a peer: for its connection, for acknowledgements, or for space. Any thread may begin to wait. The
+/// sender actor calls the other methods.
 /// </summary>
 internal sealed class PeerWaits(OutboundLink link)
 {
@@ -30,7 +30,8 @@ internal sealed class PeerWaits(OutboundLink link)
     public bool NeedsAcknowledgement => Volatile.Read(ref _drained) is not null || Volatile.Read(ref _spaceWaiters) is not null;
 
     /// <summary>
-    /// Completes when the connection is established. Fails with <see cref="PeerUnavailableException"/> if the peer is unavailable.
+    /// Completes when the connection is established. Fails with <see cref="PeerUnavailableException"/> if the peer is
+    /// unavailable.
     /// </summary>
     public Task WhenConnected()
     {
@@ -84,7 +85,9 @@ internal sealed class PeerWaits(OutboundLink link)
         return waiter.Source.Task;
     }
 
-    /// <summary>Call before an event says that the peer is there. Whoever connects because of it must not get an earlier failure.</summary>
+    /// <summary>
+    /// Call before an event says that the peer is there. Whoever connects because of it must not get an earlier failure.
+    /// </summary>
     public void ForgetUnavailable() => _unavailable = null;
 
     /// <param name="why">Why the peer is unavailable; null: it is connected.</param>
@@ -99,8 +102,8 @@ internal sealed class PeerWaits(OutboundLink link)
     }
 
     /// <summary>
-    /// Completes the tasks that have nothing to wait for in the current state, whatever has led to it. Whoever begins to wait wakes
-    /// the sender actor, which calls this method at the end of each turn.
+    /// Completes the tasks that have nothing to wait for in the current state, whatever has led to it. Whoever begins to wait
+    /// wakes the sender actor, which calls this method at the end of each turn.
     /// </summary>
     public void Check()
     {

@@ -36,7 +36,9 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
     /// <summary>When the last attempt began, if the peer's TCP port has refused it; otherwise null.</summary>
     public MonotonicNanos? RefusedAt { get; protected set; }
 
-    /// <summary>Whether TCP stays in use after a repeated failure, although the last probe over UDP had an answer. Any thread.</summary>
+    /// <summary>
+    /// Whether TCP stays in use after a repeated failure, although the last probe over UDP had an answer. Any thread.
+    /// </summary>
     public bool OnlyProbesPass { get; private set; }
 
     public abstract RouteFacts Facts { get; }
@@ -133,7 +135,9 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
         return true;
     }
 
-    /// <summary>Starts work, unless other work hasn't ended. Not on the transport's thread, because sockets call listeners.</summary>
+    /// <summary>
+    /// Starts work, unless other work hasn't ended. Not on the transport's thread, because sockets call listeners.
+    /// </summary>
     protected void Run<T>(Func<Task<T>> work, Action<T, MonotonicNanos> finish)
     {
         if (_isBusy)

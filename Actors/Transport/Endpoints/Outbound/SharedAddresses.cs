@@ -7,8 +7,8 @@ namespace ActorUdp.Endpoints;
 internal sealed class SharedAddresses(NodeServices services, InboundLinks inbound, OutboundLinks outbound)
 {
     /// <summary>
-    /// The time between a new connection and a check. Twice this is the longest time until a warning. Half of it is longer than the
-    /// default heartbeat interval of idle peers.
+    /// The time between a new connection and a check. Twice this is the longest time until a warning. Half of it is longer than
+    /// the default heartbeat interval of idle peers.
     /// </summary>
     public static TimeSpan Delay { get; } = TimeSpan.FromSeconds(10);
 
@@ -43,7 +43,9 @@ internal sealed class SharedAddresses(NodeServices services, InboundLinks inboun
     private void Warn(ILoggingAdapter log, string address, InboundLink[] nodes)
     {
         var section = services.Remoting?.Section ?? SettingKeys.Section;
-        var settings = UnixEndPoint.IsUnix(address) ? $"{section}.hostname" : $"{section}.public-hostname and {section}.public-port";
+        var settings = UnixEndPoint.IsUnix(address)
+            ? $"{section}.hostname"
+            : $"{section}.public-hostname and {section}.public-port";
         log.Warning(
             "{Count} nodes advertise the same address {Address}, for example those at {First} and {Second}. "
                 + "Messages that only name this address reach only one of them. Set {Setting} differently on each node.",

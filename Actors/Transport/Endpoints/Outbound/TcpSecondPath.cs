@@ -6,7 +6,9 @@ using ActorUdp.Sockets;
 
 namespace ActorUdp.Endpoints;
 
-/// <summary>The second path of channels: a TCP connection to the peer's port, or a WebSocket, which is a gateway's only path.</summary>
+/// <summary>
+/// The second path of channels: a TCP connection to the peer's port, or a WebSocket, which is a gateway's only path.
+/// </summary>
 internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, RoutedSockets sockets, WebSocketDialer webSockets)
     : SecondPath(link, inbound)
 {
@@ -27,7 +29,8 @@ internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, Rou
 
     public override RouteFacts Facts => new()
     {
-        AllowsSecondPath = IsGateway || (Services.ChannelPaths != PathKind.Udp && Link.Peer is { IsUnadvertised: false, UnixPath: null }),
+        AllowsSecondPath = IsGateway
+            || (Services.ChannelPaths != PathKind.Udp && Link.Peer is { IsUnadvertised: false, UnixPath: null }),
         PausedUntil = _pausedUntil,
         IsRejecting = Link.Waits.Unavailable?.Reason is UnavailableReason.Rejected or UnavailableReason.TlsFailed,
     };
@@ -133,7 +136,8 @@ internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, Rou
         try
         {
             // After a failure, another address of the host name may work.
-            var (resolved, _) = await Link.Locator.ResolveAsync(_lastAddress ?? current, _lastAddress is not null).ConfigureAwait(false);
+            var (resolved, _) = await Link.Locator.ResolveAsync(_lastAddress ?? current, _lastAddress is not null)
+                .ConfigureAwait(false);
             _lastAddress = resolved.Address;
             if (Link.Locator.DestinationOf(resolved) is not { } endPoint || !MayDial(endPoint))
                 return default;
@@ -196,7 +200,8 @@ internal sealed class TcpSecondPath(OutboundLink link, InboundLinks inbound, Rou
         Link.IsRequested || Inbound.DialersAt(Link.Peer).Any(dialer => dialer.Host == HostCounts.HostOf(endPoint.Serialize()));
 
     /// <summary>The result of an attempt, and why it has failed if there is no other path.</summary>
-    private readonly record struct Attempt(TcpDatagramSocket? Found, bool IsRefused = false, Refusal? Problem = null, ulong Uid = 0);
+    private readonly record struct Attempt(
+        TcpDatagramSocket? Found, bool IsRefused = false, Refusal? Problem = null, ulong Uid = 0);
 }
 
 /// <summary>The parts of a link that only has channels.</summary>

@@ -26,7 +26,9 @@ internal sealed class ListenerSocket(NodeServices services, SocketBuffers buffer
 
     public bool IsOpen => _current is not null;
 
-    /// <summary>The preferred kind of addresses for host names: that of Akka's TCP transport, which has the same names. IPv4 by default.</summary>
+    /// <summary>
+    /// The preferred kind of addresses for host names: that of Akka's TCP transport, which has the same names. IPv4 by default.
+    /// </summary>
     public AddressFamily NameFamily => services.Settings.PrefersIPv6
         ?? services.System.Settings.Config.GetBoolean("akka.remote.dot-netty.tcp.dns-use-ipv6")
         ? AddressFamily.InterNetworkV6

@@ -59,12 +59,14 @@ internal sealed class OwnIdentity(NodeServices services, ListenerSocket listener
             && AdvertisedAddress.IsAny(claimed);
         if (services.Remoting is null && !claimsAny)
             return null;
-        return PeerAddress.Unadvertised(SecretNumber($"alias {dialer.Uid} {dialer.Series} {dialer.IsOverFlow} {dialer.AdvertisedAddress}"));
+        return PeerAddress.Unadvertised(
+            SecretNumber($"alias {dialer.Uid} {dialer.Series} {dialer.IsOverFlow} {dialer.AdvertisedAddress}"));
     }
 
     /// <summary>The number by which a process recognizes the connections from this node that replace each other.</summary>
     public ulong SeriesWith(ulong uid, PeerAddress name) => SecretNumber($"series {uid} {name}");
 
     /// <summary>Always the same for a text, not 0, and unknown to other processes.</summary>
-    private ulong SecretNumber(string text) => BitConverter.ToUInt64(HMACSHA256.HashData(_secret, Encoding.UTF8.GetBytes(text))) | 1;
+    private ulong SecretNumber(string text) =>
+        BitConverter.ToUInt64(HMACSHA256.HashData(_secret, Encoding.UTF8.GetBytes(text))) | 1;
 }

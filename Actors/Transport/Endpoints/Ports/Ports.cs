@@ -49,8 +49,11 @@ internal sealed class Ports(NodeServices services, ListenerSocket udp) : IDispos
 
         // A unix socket has no port. Nobody knows the port of a program that advertises none and lets the system choose it.
         var isChosen = services.Settings.Port == 0;
-        if (services.ChannelPaths == PathKind.Udp || udp.LocalEndPoint is UnixEndPoint || (!services.Settings.Advertise && isChosen))
+        if (services.ChannelPaths == PathKind.Udp || udp.LocalEndPoint is UnixEndPoint
+            || (!services.Settings.Advertise && isChosen))
+        {
             return;
+        }
         for (var attempt = 1; _listener is null && !IsTaken; attempt++)
         {
             try
@@ -111,7 +114,9 @@ internal sealed class Ports(NodeServices services, ListenerSocket udp) : IDispos
             listener.Dispose();
             var why = e.SocketErrorCode == SocketError.AddressAlreadyInUse ? "another process has that port" : e.Message;
             throw new BindException(
-                $"Can't listen on tcp://{local}: {why}. Set actor-udp.port to a port that is free for UDP and TCP, or actor-udp.path = udp.", e);
+                $"Can't listen on tcp://{local}: {why}. Set actor-udp.port to a port that is free for UDP and TCP, "
+                    + "or actor-udp.path = udp.",
+                e);
         }
     }
 }

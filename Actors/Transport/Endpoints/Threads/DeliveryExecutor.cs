@@ -90,7 +90,9 @@ internal sealed class DeliveryExecutor : ExecutorService
         }
     }
 
-    /// <summary>One queue that several executors take work from. Each has at most one request, also while it is blocked.</summary>
+    /// <summary>
+    /// One queue that several executors take work from. Each has at most one request, also while it is blocked.
+    /// </summary>
     private sealed class FirstFree
     {
         private readonly ConcurrentQueue<IRunnable> _waiting = new();

@@ -13,7 +13,8 @@ internal sealed class EndpointExecutorConfigurator(Config config, IDispatcherPre
     private const string DefaultExecutor = "akka.actor.default-dispatcher.executor";
 
     /// <summary>The name of this class in a configuration.</summary>
-    public static string Name { get; } = $"{typeof(EndpointExecutorConfigurator).FullName}, {typeof(EndpointThreads).Assembly.GetName().Name}";
+    public static string Name { get; } =
+        $"{typeof(EndpointExecutorConfigurator).FullName}, {typeof(EndpointThreads).Assembly.GetName().Name}";
 
     /// <summary>
     /// The dispatcher's configuration, to be added to the actor system's. In a simulated network there is no thread, and the

@@ -7,8 +7,8 @@ namespace ActorUdp.Endpoints;
 /// <summary>The threads of a transport (<c>actor-udp.threads</c>), and which of them runs each link. Thread-safe.</summary>
 /// <remarks>
 /// The first thread reads the listener's socket, which gets the data of all peers. So if there are others, they run the
-/// receivers. Senders and receivers are spread separately, because most traffic may have one direction. A simulated network has no
-/// threads: the default dispatcher runs its actors.
+/// receivers. Senders and receivers are spread separately, because most traffic may have one direction. A simulated network has
+/// no threads: the default dispatcher runs its actors.
 /// </remarks>
 internal sealed class EndpointThreads : IDisposable
 {
@@ -89,7 +89,11 @@ internal sealed class EndpointThreads : IDisposable
     }
 
     private static EndpointThread NewThread(NodeServices services, int index) =>
-        new(services.Clock, services.Settings.IdleStrategy, NameOf("actor-udp", index), prefersBatches: services.Remoting is not null);
+        new(
+            services.Clock,
+            services.Settings.IdleStrategy,
+            NameOf("actor-udp", index),
+            prefersBatches: services.Remoting is not null);
 
     private static string NameOf(string first, int index) => index > 0 ? $"{first}-{index + 1}" : first;
 

@@ -1,8 +1,8 @@
 namespace ActorUdp.Endpoints;
 
 /// <summary>
-/// Describes actors whose arguments can't be serialized. With <c>serialize-creators = on</c>, Akka would try that with each argument of
-/// <c>Props.Create</c>, and the actor wouldn't start.
+/// Describes actors whose arguments can't be serialized. With <c>serialize-creators = on</c>, Akka would try that with each
+/// argument of <c>Props.Create</c>, and the actor wouldn't start.
 /// </summary>
 internal static class LocalProps
 {

@@ -43,7 +43,8 @@ internal sealed unsafe class BatchReceiver(SystemCalls calls)
     /// <param name="socket">The socket.</param>
     /// <param name="first">The buffer for the first batch.</param>
     /// <param name="wanted">
-    /// The maximum number of batches, up to <see cref="MaximumBatches"/>. All except the first are only valid until the next call.
+    /// The maximum number of batches, up to <see cref="MaximumBatches"/>. All except the first are only valid until the next
+    /// call.
     /// </param>
     /// <param name="received">The number of received batches.</param>
     /// <returns>0, or the system's error number.</returns>
@@ -115,7 +116,9 @@ internal sealed unsafe class BatchReceiver(SystemCalls calls)
         int result;
         do
         {
-            result = IsRefused ? calls.ReceiveMessage(socket, ref _messages[0].Header) : calls.ReceiveMessages(socket, Pointer(_messages), (uint)wanted);
+            result = IsRefused
+                ? calls.ReceiveMessage(socket, ref _messages[0].Header)
+                : calls.ReceiveMessages(socket, Pointer(_messages), (uint)wanted);
         }
         while (result == -Interrupted);
 

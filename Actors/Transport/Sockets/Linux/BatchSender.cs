@@ -99,7 +99,8 @@ internal sealed unsafe class BatchSender(SystemCalls calls, SafeHandle socket)
         {
             for (var i = 0; i < count; i++)
             {
-                vectors[i] = new IoVector { Base = data + (i * segment), Length = (nuint)Math.Min(segment, batch.Length - (i * segment)) };
+                vectors[i] =
+                    new IoVector { Base = data + (i * segment), Length = (nuint)Math.Min(segment, batch.Length - (i * segment)) };
                 messages[i] = default;
                 messages[i].Header.Name = name;
                 messages[i].Header.NameLength = (uint)(to?.Size ?? 0);

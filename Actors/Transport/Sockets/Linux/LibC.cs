@@ -64,7 +64,10 @@ internal static class LibC
     private static void Require(bool holds, string structure)
     {
         if (!holds)
-            throw new PlatformNotSupportedException($"{structure} has a different layout on this platform. Set actor-udp.batch-io = off.");
+        {
+            throw new PlatformNotSupportedException(
+                $"{structure} has a different layout on this platform. Set actor-udp.batch-io = off.");
+        }
     }
 
     /// <summary>struct iovec.</summary>

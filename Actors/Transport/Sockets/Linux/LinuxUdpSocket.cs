@@ -249,7 +249,9 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
         {
             // Only the first batch can stay in its buffer, so receive one at a time while there are long batches. A connected
             // socket also receives one at a time, because the kernel has already coalesced the datagrams of its peer.
-            var wanted = isBusy && !IsConnected && _batchesSinceLong >= BatchReceiver.MaximumBatches ? BatchReceiver.MaximumBatches : 1;
+            var wanted = isBusy && !IsConnected && _batchesSinceLong >= BatchReceiver.MaximumBatches
+                ? BatchReceiver.MaximumBatches
+                : 1;
             int error, received;
             lock (_closing)
             {
@@ -303,7 +305,9 @@ internal sealed class LinuxUdpSocket : UdpSocket, IDatagramSocket, IPolledSocket
                 _overflowed?.Invoke(unchecked(receiver.Dropped - _dropped));
                 _dropped = receiver.Dropped;
             }
-            _batchesSinceLong = ReceiveBuffer.IsLong(batch.Length) ? 0 : Math.Min(_batchesSinceLong + 1, BatchReceiver.MaximumBatches);
+            _batchesSinceLong = ReceiveBuffer.IsLong(batch.Length)
+                ? 0
+                : Math.Min(_batchesSinceLong + 1, BatchReceiver.MaximumBatches);
             taken += batch.Length;
             var offset = 0;
             do

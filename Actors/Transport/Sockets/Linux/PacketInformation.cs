@@ -15,7 +15,8 @@ internal static class PacketInformation
     public static int Space { get; } = ControlSpace(20);
 
     /// <summary>Whether a socket is bound to all addresses, so that the system would choose the address to send from.</summary>
-    public static bool IsNeeded(IPEndPoint bound) => bound.Address.Equals(IPAddress.Any) || bound.Address.Equals(IPAddress.IPv6Any);
+    public static bool IsNeeded(IPEndPoint bound) =>
+        bound.Address.Equals(IPAddress.Any) || bound.Address.Equals(IPAddress.IPv6Any);
 
     /// <summary>Makes the socket report the local address of each received datagram, if the system supports it.</summary>
     public static void Enable(Socket socket, SocketOptions options)
@@ -53,8 +54,15 @@ internal static class PacketInformation
         if (local == default)
             return;
         if (to!.Family == AddressFamily.InterNetwork)
+        {
             control.Add(SolIp, IpPacketInfo, new PacketInfo { Local = (uint)local.First });
+        }
         else
-            control.Add(SolIpV6, IpV6PacketInfo, new PacketInfoV6 { LocalFirst = local.First, LocalLast = local.Last, Interface = local.Interface });
+        {
+            control.Add(
+                SolIpV6,
+                IpV6PacketInfo,
+                new PacketInfoV6 { LocalFirst = local.First, LocalLast = local.Last, Interface = local.Interface });
+        }
     }
 }

@@ -24,19 +24,23 @@ internal unsafe partial class SystemCalls
     public FailedCalls Failed { get; private init; } = new();
 
     /// <summary>sendmsg(2). Returns the number of sent bytes.</summary>
-    public virtual int SendMessage(SafeHandle socket, in MessageHeader message) => Result((int)Send(socket, message, MsgDontWait));
+    public virtual int SendMessage(SafeHandle socket, in MessageHeader message) =>
+        Result((int)Send(socket, message, MsgDontWait));
 
     /// <summary>
     /// sendmmsg(2). Returns the number of sent messages, at least one. If it is less than the count, the next call returns the
     /// error.
     /// </summary>
-    public virtual int SendMessages(SafeHandle socket, MultiMessageHeader* messages, uint count) => Result(SendMany(socket, messages, count, MsgDontWait));
+    public virtual int SendMessages(SafeHandle socket, MultiMessageHeader* messages, uint count) =>
+        Result(SendMany(socket, messages, count, MsgDontWait));
 
     /// <summary>recvmmsg(2). Returns the number of received messages, at least one.</summary>
-    public virtual int ReceiveMessages(SafeHandle socket, MultiMessageHeader* messages, uint count) => Result(ReceiveMany(socket, messages, count, MsgDontWait, null));
+    public virtual int ReceiveMessages(SafeHandle socket, MultiMessageHeader* messages, uint count) =>
+        Result(ReceiveMany(socket, messages, count, MsgDontWait, null));
 
     /// <summary>recvmsg(2). Returns the number of received bytes.</summary>
-    public virtual int ReceiveMessage(SafeHandle socket, ref MessageHeader message) => Result((int)Receive(socket, ref message, MsgDontWait));
+    public virtual int ReceiveMessage(SafeHandle socket, ref MessageHeader message) =>
+        Result((int)Receive(socket, ref message, MsgDontWait));
 
     /// <summary>Whether an error of <see cref="SendMessages"/> means that the call isn't available. Reports that.</summary>
     public bool RefusesSending(int error) => IsRefused("sendmmsg", error, sends: true);

@@ -44,7 +44,8 @@ internal static class TraceTour
             Sample = (ref _) => ActivitySamplingResult.AllDataAndRecorded,
             ActivityStopped = span => ProcessCommands.Tell((JsonObject)JsonSerializer.SerializeToNode(new Span(
                 $"{span.TraceId}", $"{span.SpanId}", $"{span.ParentSpanId}", span.StartTimeUtc, span.Duration,
-                $"{span.DisplayName}  {span.GetTagItem("akka.message.type")}  {span.GetTagItem("messaging.destination.name")}"))!),
+                $"{span.DisplayName}  {span.GetTagItem("akka.message.type")}  "
+                    + $"{span.GetTagItem("messaging.destination.name")}"))!),
         };
         ActivitySource.AddActivityListener(listener);
         return listener;

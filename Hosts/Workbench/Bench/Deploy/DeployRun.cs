@@ -20,7 +20,9 @@ internal sealed record DeployPlan(
     /// <summary>Commands per second, of all nodes together.</summary>
     public int Rate { get; init; } = DefaultRate;
 
-    /// <summary>The nodes send for at least this time. If the replacements end sooner, both transports get the same load.</summary>
+    /// <summary>
+    /// The nodes send for at least this time. If the replacements end sooner, both transports get the same load.
+    /// </summary>
     public TimeSpan Sending { get; init; }
 
     public int Shards { get; init; } = DefaultShards;
@@ -172,7 +174,8 @@ internal sealed class DeployRun(ProcessCluster cluster, int share, CancellationT
     private Member[] NewWorkers(int count) => [.. Enumerable.Range(cluster.Members.Count, count).Select(number => cluster.Add(
         change: all => all with
         {
-            Settings = $"{all.Settings}\nakka.cluster.sharding.distributed-data.durable.folder = \"{cluster.FolderFor($"{number}")}\"",
+            Settings =
+                $"{all.Settings}\nakka.cluster.sharding.distributed-data.durable.folder = \"{cluster.FolderFor($"{number}")}\"",
         }))];
 
     // As with a readiness probe, a new node gets work when its region has registered.

@@ -50,24 +50,25 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
         };
         return new BenchVerb(
             "deploy", "Counts the commands to persistent entities that are lost, repeated or overtaken while nodes are replaced.",
-            defaults, "--set") { replacements, shards, rate, remembers, rivals, stateStore, postgres, verbose }.Does(async session =>
-        {
-            var plan = new DeployPlan(
-                session.Parsed.GetValue(replacements) ?? DefaultReplacements, Enum.GetValues<Traffic>(),
-                session.Parsed.GetValue(stateStore) ?? "ddata", session.Options.Settings, session.Parsed.GetValue(postgres))
+            defaults, "--set") { replacements, shards, rate, remembers, rivals, stateStore, postgres, verbose }.Does(
+                async session =>
             {
-                Shards = session.Parsed.GetValue(shards) ?? DeployPlan.DefaultShards,
-                Rate = session.Parsed.GetValue(rate) ?? DeployPlan.DefaultRate,
-                Remembers = session.Parsed.GetValue(remembers),
-            };
-            var report = new DeployVerb(plan, session.Parsed.GetValue(verbose));
-            await session.MeasureAsync(
-                plan.Replacements * session.Options.Subjects.Count(), progress => report.RunAsync(session, progress),
-                "replacing nodes").ConfigureAwait(false);
-            if (session.IsJson)
-                Output.Json(report.ToJson());
-            return report._actorUdp.IsFlawless ? ExitCode.Success : ExitCode.Failure;
-        });
+                var plan = new DeployPlan(
+                    session.Parsed.GetValue(replacements) ?? DefaultReplacements, Enum.GetValues<Traffic>(),
+                    session.Parsed.GetValue(stateStore) ?? "ddata", session.Options.Settings, session.Parsed.GetValue(postgres))
+                {
+                    Shards = session.Parsed.GetValue(shards) ?? DeployPlan.DefaultShards,
+                    Rate = session.Parsed.GetValue(rate) ?? DeployPlan.DefaultRate,
+                    Remembers = session.Parsed.GetValue(remembers),
+                };
+                var report = new DeployVerb(plan, session.Parsed.GetValue(verbose));
+                await session.MeasureAsync(
+                    plan.Replacements * session.Options.Subjects.Count(), progress => report.RunAsync(session, progress),
+                    "replacing nodes").ConfigureAwait(false);
+                if (session.IsJson)
+                    Output.Json(report.ToJson());
+                return report._actorUdp.IsFlawless ? ExitCode.Success : ExitCode.Failure;
+            });
     }
 
     public void Print()
@@ -90,7 +91,10 @@ internal sealed class DeployVerb(DeployPlan plan, bool isVerbose) : IBenchReport
             $"{string.Join(" and ", plan.Kinds.Where(TrafficRules.HasRule))} break the rules of docs/guide/deployments.md. "
             + "Their losses don't change the exit code.");
         ResultTable.Print(
-            ["", "sent", .. _actorUdp.Verdict.Harms.Select(harm => harm.Name), $"above {DeployResult.Timeout:%s} s", "longest wait", "with pairs"],
+            [
+                "", "sent", .. _actorUdp.Verdict.Harms.Select(harm => harm.Name),
+                $"above {DeployResult.Timeout:%s} s", "longest wait", "with pairs",
+            ],
             Results.SelectMany(run => run.Result.Kinds, (run, kind) => (string[])
             [
                 $"{run.Name}: {kind.Key}", Human.Count(kind.Value.Sent),

@@ -40,23 +40,28 @@ internal sealed record EverydayReport(BenchOptions Options, IReadOnlyList<Everyd
         Output.Line("Requests to sharded entities at fixed rates, with datagrams of Ethernet's size; "
             + $"medians of {Options.Runs} × {Options.Time.TotalSeconds:0.##} s");
         ResultTable.Print(
-            [.. Columns, "processor, p50, p99 : Orleans"], Results.Select(result => (string[])[.. RowOf(result), RatiosOf(result)]));
+            [.. Columns, "processor, p50, p99 : Orleans"],
+            Results.Select(result => (string[])[.. RowOf(result), RatiosOf(result)]));
         Output.Line(Note);
     }
 
     private string RatiosOf(EverydayResult own)
     {
         var name = RecordReport.NameOf(Subject.Orleans);
-        if (own.Transport == name || Results.FirstOrDefault(other => other.Rate == own.Rate && other.Transport == name) is not { } rival)
+        if (own.Transport == name
+            || Results.FirstOrDefault(other => other.Rate == own.Rate && other.Transport == name) is not { } rival)
+        {
             return "";
-        return $"{own.ProcessorMicroseconds / rival.ProcessorMicroseconds:0.00}, {own.P50Microseconds / rival.P50Microseconds:0.00}, "
-            + $"{own.P99Microseconds / rival.P99Microseconds:0.00}";
+        }
+        return $"{own.ProcessorMicroseconds / rival.ProcessorMicroseconds:0.00}, "
+            + $"{own.P50Microseconds / rival.P50Microseconds:0.00}, {own.P99Microseconds / rival.P99Microseconds:0.00}";
     }
 }
 
 /// <summary>What one request costs with a transport at a rate. Each figure is the median of the runs.</summary>
 internal sealed record EverydayResult(
-    int Rate, string Transport, double ProcessorMicroseconds, double TransportWakeUps, double WakeUps, double Packets, double Bytes,
+    int Rate, string Transport, double ProcessorMicroseconds, double TransportWakeUps,
+    double WakeUps, double Packets, double Bytes,
     double P50Microseconds, double P99Microseconds)
 {
     public static EverydayResult Of(int rate, string transport, List<EverydayRun> runs, List<EverydayRun> idle)

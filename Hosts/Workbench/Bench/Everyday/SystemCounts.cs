@@ -17,7 +17,8 @@ internal readonly record struct SystemCounts(long Packets, long Bytes, long Tran
         var loopback = NetworkInterface.GetAllNetworkInterfaces()
             .First(one => one.NetworkInterfaceType == NetworkInterfaceType.Loopback).GetIPStatistics();
         (string Name, long Sleeps)[] threads = [.. processes.SelectMany(ThreadsOf)];
-        var ofTransport = threads.Where(thread => _transportThreads.Any(name => thread.Name.StartsWith(name, StringComparison.Ordinal)));
+        var ofTransport = threads.Where(
+            thread => _transportThreads.Any(name => thread.Name.StartsWith(name, StringComparison.Ordinal)));
         return new(
             loopback.UnicastPacketsReceived, loopback.BytesReceived, ofTransport.Sum(thread => thread.Sleeps),
             threads.Sum(thread => thread.Sleeps));
@@ -36,7 +37,8 @@ internal readonly record struct SystemCounts(long Packets, long Bytes, long Tran
             {
                 var status = File.ReadLines($"{thread}/status").Select(line => line.Split(':', 2))
                     .ToDictionary(field => field[0], field => field[^1].Trim());
-                threads.Add((status["Name"], long.Parse(status.GetValueOrDefault("voluntary_ctxt_switches", "0"), provider: null)));
+                threads.Add(
+                    (status["Name"], long.Parse(status.GetValueOrDefault("voluntary_ctxt_switches", "0"), provider: null)));
             }
             catch (IOException)
             {

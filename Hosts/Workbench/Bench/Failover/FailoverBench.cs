@@ -41,7 +41,8 @@ internal sealed class FailoverBench(BenchOptions options, CancellationToken canc
 
     /// <summary>Like <see cref="MeasureCrashAsync"/>, but a new process starts at once at the same address.</summary>
     public static Task<TimeSpan> MeasureRestartAsync(bool isUdp, CancellationToken cancelled) =>
-        new FailoverBench(new BenchOptions { Kind = BenchKind.Region }, cancelled).MeasureAsync(_crashes.Single(crash => crash.Restarts), isUdp, new());
+        new FailoverBench(new BenchOptions { Kind = BenchKind.Region }, cancelled)
+            .MeasureAsync(_crashes.Single(crash => crash.Restarts), isUdp, new());
 
     public async Task<FailoverBench> RunAsync(IWorkProgress progress)
     {

@@ -43,7 +43,9 @@ internal sealed class LossBench(BenchOptions options, CancellationToken cancelle
             NetworkNamespaces.RemoveLeftovers();
         foreach (var (isCut, isUdp) in Cases)
         {
-            await using var lab = _missing is [] ? await LabNetwork.BuildAsync(new(new LabPath(), Environment.ProcessId), cancelled) : null;
+            await using var lab = _missing is []
+                ? await LabNetwork.BuildAsync(new(new LabPath(), Environment.ProcessId), cancelled)
+                : null;
             _results.Add(await MeasureAsync(lab?.Plan, isCut, isUdp));
             progress.Report(_results.Count);
         }
@@ -52,7 +54,9 @@ internal sealed class LossBench(BenchOptions options, CancellationToken cancelle
 
     public void Print()
     {
-        Output.Line($"One of three nodes fails, while the others send {Rate:#,0} messages per second to {Entities} entities; one run each");
+        Output.Line(
+            $"One of three nodes fails, while the others send {Rate:#,0} messages per second to {Entities} entities; "
+                + "one run each");
         ResultTable.Print(
             ["failure", "transport", "sent", "lost", "the last lost one was sent after", "repeated or overtaken"],
             _results.Select(result => (string[])

@@ -51,7 +51,8 @@ internal sealed class HandshakeAttacker : ISendingEnd
         _certificate = _authority.Issue("attacker");
         var options = new TlsOptions { Certificate = () => _certificate, Validator = (_, _, _, _) => true };
         _tls = TransportTls.Create(
-            new UdpSettings { TlsEnabled = true, TlsRefreshInterval = TimeSpan.FromDays(1) }, options, NoLogger.Instance, TimeProvider.System)!;
+            new UdpSettings { TlsEnabled = true, TlsRefreshInterval = TimeSpan.FromDays(1) },
+            options, NoLogger.Instance, TimeProvider.System)!;
         _clientHello = ClientHello();
     }
 
@@ -149,7 +150,12 @@ internal sealed class HandshakeAttacker : ISendingEnd
     {
         for (var start = 0; start < bytes.Length; start += PartSize)
         {
-            var part = new HandshakeMessage { SourceId = id, Start = (uint)start, Bytes = bytes.AsSpan(start, Math.Min(PartSize, bytes.Length - start)) };
+            var part = new HandshakeMessage
+            {
+                SourceId = id,
+                Start = (uint)start,
+                Bytes = bytes.AsSpan(start, Math.Min(PartSize, bytes.Length - start)),
+            };
             _socket.Send(_sent.AsSpan(0, part.Write(_sent, nodeId)));
         }
     }

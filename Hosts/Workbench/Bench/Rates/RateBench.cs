@@ -20,16 +20,21 @@ internal static class RateBench
     /// <param name="rates">Messages per second. Half of DotNetty's highest rate is added, and five times that.</param>
     /// <param name="highest">DotNetty's highest rate; null: it is measured.</param>
     /// <exception cref="CommandException">A transport failed.</exception>
-    public static async Task<RateReport> RunAsync(BenchRun run, BenchOptions options, IReadOnlyList<int> rates, double? highest = null)
+    public static async Task<RateReport> RunAsync(
+        BenchRun run, BenchOptions options, IReadOnlyList<int> rates, double? highest = null)
     {
-        options = RecordPart.OneWay.Options(options) with { Size = MessageFormat.RecordSize, Format = MessageFormat.Default.Name };
+        options =
+            RecordPart.OneWay.Options(options) with { Size = MessageFormat.RecordSize, Format = MessageFormat.Default.Name };
         highest ??= (await run.MeasureAsync([options with { Main = Subject.Akka }], waitsForCompiler: true))[0].Value;
         var half = (int)Math.Max(highest.Value / 2, 1);
 
         // Orleans would be measured without TLS.
-        Subject[] subjects = options.TlsFolder is null ? [Subject.AkkaUdp, Subject.Akka, Subject.Orleans] : [Subject.AkkaUdp, Subject.Akka];
+        Subject[] subjects = options.TlsFolder is null
+            ? [Subject.AkkaUdp, Subject.Akka, Subject.Orleans]
+            : [Subject.AkkaUdp, Subject.Akka];
         List<SubjectPair> pairs = [.. await run.ConnectAsync(
-            [.. subjects.Select(subject => options with { Main = subject, Format = subject == Subject.Orleans ? null : options.Format })])];
+            [.. subjects.Select(
+                subject => options with { Main = subject, Format = subject == Subject.Orleans ? null : options.Format })])];
         await Compilation.CompleteAsync(pairs, (pair, time) => pair.PaceAsync(half, time)).ConfigureAwait(false);
         foreach (var pair in pairs)
             await pair.PaceAsync(half, options.WarmUp).ConfigureAwait(false);
@@ -41,9 +46,11 @@ internal static class RateBench
             SubjectPair[] able = [.. pairs.Where(pair => pair.Subject != Subject.Akka || rate <= 2 * half)];
             if (able is [])
                 break;
-            var runs = await run.TakeTurnsAsync(able, pair => pair.PaceAsync(rate, options.Time), IsHopeless).ConfigureAwait(false);
+            var runs = await run.TakeTurnsAsync(able, pair => pair.PaceAsync(rate, options.Time), IsHopeless)
+                .ConfigureAwait(false);
             results.AddRange(able.Zip(runs, (pair, figures) => new RateResult(rate, pair.Subject, figures)));
-            pairs.RemoveAll(pair => results.Exists(result => result.Transport == pair.Subject && result.Rate > half && result.Medians.P50 > Behind));
+            pairs.RemoveAll(pair =>
+                results.Exists(result => result.Transport == pair.Subject && result.Rate > half && result.Medians.P50 > Behind));
         }
         return new RateReport(options, half, results);
     }

@@ -45,8 +45,12 @@ internal sealed record RateReport(BenchOptions Options, int Half, IReadOnlyList<
 
     public void Print()
     {
-        Output.Line($"Latency of a record at fixed rates, one way, from when it was due; medians of {Options.Runs} × {Options.Time.TotalSeconds:0.##} s");
-        ResultTable.Print([.. Columns, "10 µs   0.1 ms  1 ms    10 ms   0.1 s   1 s     "], Results.Select(result => (string[])[.. RowOf(result), BarOf(result)]));
+        Output.Line(
+            "Latency of a record at fixed rates, one way, from when it was due; "
+                + $"medians of {Options.Runs} × {Options.Time.TotalSeconds:0.##} s");
+        ResultTable.Print(
+            [.. Columns, "10 µs   0.1 ms  1 ms    10 ms   0.1 s   1 s     "],
+            Results.Select(result => (string[])[.. RowOf(result), BarOf(result)]));
         Output.Line($"{string.Join(", ", _figures.Select(figure => $"{figure.Bar} {figure.Name}"))}. {Note}");
     }
 
@@ -57,7 +61,8 @@ internal sealed record RateReport(BenchOptions Options, int Half, IReadOnlyList<
         foreach (var figure in _figures)
         {
             var panel = chart.AddPanel($"{figure.Name}, µs", isLogarithmic: true);
-            panel.Plot.Axes.Bottom.TickGenerator = new NumericManual([.. rates.Select(rate => Math.Log10(rate))], [.. rates.Select(rate => $"{rate:#,0}")]);
+            panel.Plot.Axes.Bottom.TickGenerator = new NumericManual(
+                [.. rates.Select(rate => Math.Log10(rate))], [.. rates.Select(rate => $"{rate:#,0}")]);
             foreach ((var color, var line) in Results.GroupBy(result => result.Transport).Index())
             {
                 var points = line.Select(result => new Coordinates(Math.Log10(result.Rate), figure.Of(result.Medians)));
@@ -69,7 +74,8 @@ internal sealed record RateReport(BenchOptions Options, int Half, IReadOnlyList<
 
     /// <summary>A bar on a logarithmic scale that begins at 10 µs, with 8 characters for a factor of ten.</summary>
     private static string BarOf(RateResult result) => string.Concat(Enumerable.Range(0, 48).Select(place =>
-        _figures.Where(figure => figure.Of(result.Medians) >= 10 * Math.Pow(10, place / 8.0)).Select(figure => figure.Bar).FirstOrDefault('·')));
+        _figures.Where(figure => figure.Of(result.Medians) >= 10 * Math.Pow(10, place / 8.0))
+            .Select(figure => figure.Bar).FirstOrDefault('·')));
 }
 
 /// <summary>The runs of a transport at a rate.</summary>

@@ -1,8 +1,8 @@
 namespace ActorUdp.Workbench.Bench.Records;
 
 /// <summary>
-/// Lets .NET optimize the code of a transport before it is measured. It does so in the background, in several steps. On busy cores
-/// this takes ten seconds or more, in which DotNetty has half of its speed.
+/// Lets .NET optimize the code of a transport before it is measured. It does so in the background, in several steps. On busy
+/// cores this takes ten seconds or more, in which DotNetty has half of its speed.
 /// </summary>
 internal static class Compilation
 {

@@ -32,7 +32,8 @@ internal sealed record MessageFormat(string Name, Func<long, object> Create, str
     public static readonly MessageFormat Text = new("text", static _ => _text);
 
     /// <summary>The messages for the comparison with Proto.Actor.</summary>
-    public static readonly MessageFormat Protobuf = new("protobuf", static number => ProtobufMessages.Text(OrderNumber.IsLast(number)));
+    public static readonly MessageFormat Protobuf =
+        new("protobuf", static number => ProtobufMessages.Text(OrderNumber.IsLast(number)));
 
     /// <summary>The formats of the record.</summary>
     public static IReadOnlyList<MessageFormat> All { get; } =

@@ -30,7 +30,8 @@ internal static class OrderNumber
     /// <returns>The problem, or null.</returns>
     public static string? Check(IOrder received)
     {
-        string text = JsonSerializer.Serialize<object>(received), expected = JsonSerializer.Serialize(Order.Create(received.Number));
+        string text = JsonSerializer.Serialize<object>(received),
+            expected = JsonSerializer.Serialize(Order.Create(received.Number));
         return text == expected ? null : $"an order was received as {text}, but sent as {expected}";
     }
 }

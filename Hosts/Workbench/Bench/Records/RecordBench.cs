@@ -30,7 +30,9 @@ internal sealed class RecordBench(BenchOptions options, IReadOnlyList<MessageFor
 
                 // With --tls, all parts have certificates already.
                 using var keys = part == RecordPart.WithSecret && _options.TlsFolder is null ? new RunCertificates() : null;
-                var protectedOnes = keys is null ? transports : Array.ConvertAll(transports, transport => Encrypt(transport, keys));
+                var protectedOnes = keys is null
+                    ? transports
+                    : Array.ConvertAll(transports, transport => Encrypt(transport, keys));
                 var figures = await run.MeasureAsync(protectedOnes, waitsForCompiler: true).ConfigureAwait(false);
                 results.AddRange(figures.Select(f => new RecordResult(part, f)));
             }
@@ -50,7 +52,8 @@ internal sealed class RecordBench(BenchOptions options, IReadOnlyList<MessageFor
 
     /// <summary>The groups of transports that take turns.</summary>
     private IEnumerable<BenchOptions[]> ComparisonsOf(RecordPart part) => options.Release is { } release
-        ? TransportsOf(part).Where(own => own.Main == Subject.AkkaUdp).Select(own => (BenchOptions[])[own, own with { Release = release }])
+        ? TransportsOf(part).Where(own => own.Main == Subject.AkkaUdp).Select(own =>
+            (BenchOptions[])[own, own with { Release = release }])
         : [[.. TransportsOf(part)]];
 
     private IEnumerable<BenchOptions> TransportsOf(RecordPart part)

@@ -35,12 +35,18 @@ internal sealed record RecordReport(BenchOptions Options, IReadOnlyList<RecordRe
     {
         if (Results.Count == 0)
             return;
-        Output.Line($"A record ({MessageFormat.RecordSize} bytes with Akka's default serializer) between two processes{(Options.TlsFolder is null ? "" : ", with TLS")}, in turn; {Options.Runs} {(Options.Runs == 1 ? "run" : "runs")} of {Options.Time.TotalSeconds:0.##} s");
+        Output.Line(
+            $"A record ({MessageFormat.RecordSize} bytes with Akka's default serializer) between two "
+                + $"processes{(Options.TlsFolder is null ? "" : ", with TLS")}, in turn; "
+                + $"{Options.Runs} {(Options.Runs == 1 ? "run" : "runs")} of {Options.Time.TotalSeconds:0.##} s");
         string[] rivals = [.. Rivals.Select(rival => $": {rival}")];
         foreach (var part in Results.GroupBy(r => r.Part))
         {
             ResultTable.Print(
-                [part.Key.Title, "format", "mean", .. rivals, "CPU µs each", "thread", "collections: sender", "receiver", "paused ms: sender", "receiver"],
+                [
+                    part.Key.Title, "format", "mean", .. rivals, "CPU µs each", "thread",
+                    "collections: sender", "receiver", "paused ms: sender", "receiver",
+                ],
                 part.Select(ToRow));
         }
         if (Results.Any(result => result is { Transport: Subject.Akka, Format: "own" }))
@@ -64,16 +70,19 @@ internal sealed record RecordReport(BenchOptions Options, IReadOnlyList<RecordRe
         $"{result.Figures.ReceiverCollector.Pause.TotalMilliseconds:#,0}",
     ];
 
-    private JsonObject RatiosOf(RecordResult result, Func<SubjectFigures, IReadOnlyList<double>> runs, Func<Ratio, double?> number) => new(
-        from rival in Rivals
-        let ratio = RatioTo(rival, result, runs)
-        where ratio is not null
-        select KeyValuePair.Create<string, JsonNode?>(rival, number(ratio.Value) is { } value ? Math.Round(value, 3) : null));
+    private JsonObject RatiosOf(
+        RecordResult result, Func<SubjectFigures, IReadOnlyList<double>> runs, Func<Ratio, double?> number) =>
+        new(
+            from rival in Rivals
+            let ratio = RatioTo(rival, result, runs)
+            where ratio is not null
+            select KeyValuePair.Create<string, JsonNode?>(rival, number(ratio.Value) is { } value ? Math.Round(value, 3) : null));
 
     /// <returns>The ratio of ActorUdp to another transport in the same part. Null: there is nothing to compare.</returns>
     private Ratio? RatioTo(string rival, RecordResult result, Func<SubjectFigures, IReadOnlyList<double>> runs) =>
         result.IsOwn
-        && Results.FirstOrDefault(other => other.Part == result.Part && other.Name == rival && IsRival(other, result)) is { } found
+        && Results.FirstOrDefault(
+            other => other.Part == result.Part && other.Name == rival && IsRival(other, result)) is { } found
             ? Ratio.Of(runs(result.Figures), runs(found.Figures))
             : null;
 

@@ -23,5 +23,6 @@ internal sealed class CountingRegion : IMessageExtractor
 
     public string ShardId(string entityId, object? messageHint = null) => _names[int.Parse(entityId, null) % Shards];
 
-    private static int EntityOf(object message) => message is byte[] bytes ? bytes[1] : OrderNumber.EntityOf(((IOrder)message).Number);
+    private static int EntityOf(object message) =>
+        message is byte[] bytes ? bytes[1] : OrderNumber.EntityOf(((IOrder)message).Number);
 }

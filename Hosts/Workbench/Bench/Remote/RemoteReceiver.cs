@@ -20,7 +20,8 @@ internal sealed class RemoteReceiver(BenchOptions options, NodePlace place) : Re
     public static async Task<RemoteReceiver> StartAsync(BenchOptions options, NodePlace place)
     {
         var end = new RemoteReceiver(options, place);
-        var (system, counter, echo) = (end.System, Props.Create<CountingActor>(end.Arrivals, options.Grant), Props.Create<EchoActor>());
+        var (system, counter, echo) =
+            (end.System, Props.Create<CountingActor>(end.Arrivals, options.Grant), Props.Create<EchoActor>());
         if (ExtractorOf(options) is { } extractor)
         {
             await Cluster.Get(system).JoinAsync(Akka.Actor.Address.Parse(options.Seed ?? end.Address));

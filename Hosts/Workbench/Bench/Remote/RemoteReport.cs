@@ -26,18 +26,23 @@ internal sealed record RemoteReport : IBenchReport
     {
         get
         {
-            yield return Line.Of($"one way, {Options.Size} B, msg/s", OneWay, f => f.Values, "≥ 8 ×, TCP ≥ 4 ×", (udp, tcp, rival) => udp >= 8 * rival && tcp >= 4 * rival);
+            yield return Line.Of(
+                $"one way, {Options.Size} B, msg/s", OneWay, f => f.Values, "≥ 8 ×, TCP ≥ 4 ×",
+                (udp, tcp, rival) => udp >= 8 * rival && tcp >= 4 * rival);
             foreach (var report in PingPong)
             {
                 yield return Line.Of(
                     $"ping-pong, {report.Options.Clients} {(report.Options.Clients == 1 ? "client" : "clients")}, msg/s",
                     report, f => f.Values.Select(requests => 2 * requests), "≥ 3 ×", (udp, _, rival) => udp >= 3 * rival);
             }
-            yield return Line.Of($"shard region, one way, {Options.Size} B, msg/s", Region, f => f.Values, "≥ 4 ×", (udp, _, rival) => udp >= 4 * rival);
+            yield return Line.Of(
+                $"shard region, one way, {Options.Size} B, msg/s", Region, f => f.Values,
+                "≥ 4 ×", (udp, _, rival) => udp >= 4 * rival);
             yield return Line.Of("Ask p50, µs", Questions, f => f.Values, "≤ 1 ×", (udp, _, rival) => udp <= rival);
             yield return Line.Of("Ask p99, µs", Questions, P99, "≤ 1 ×", (udp, _, rival) => udp <= rival);
             var size = Human.Bytes(BesideLarge.Options.Size);
-            yield return Line.Of($"Ask p99 beside messages of {size}, µs", BesideLarge, P99, "≤ 15,000", (udp, _, _) => udp <= 15_000);
+            yield return Line.Of(
+                $"Ask p99 beside messages of {size}, µs", BesideLarge, P99, "≤ 15,000", (udp, _, _) => udp <= 15_000);
             yield return Line.Of("those meanwhile, MB/s", BesideLarge, f => f.Rates, "≥ 500", (udp, _, _) => udp >= 500);
             yield return Line.Of("allocated for a message one way, B", OneWay, Allocated, "≤ 400", (udp, _, _) => udp <= 400);
 
@@ -63,9 +68,15 @@ internal sealed record RemoteReport : IBenchReport
 
     public void Print()
     {
-        Output.Line($"Akka references between two processes{(Options.TlsFolder is null ? "" : ", with TLS")}, in turn; medians of {Options.Runs} runs of {Options.Time.TotalSeconds:0.##} s");
-        Output.Line($"Ask has {Questions.Options.Runs} runs of {Questions.Options.Time.TotalSeconds:0.##} s. Ratios are those of the means, ± their standard error");
-        ResultTable.Print(["", "ActorUdp, UDP", "ActorUdp, TCP", "DotNetty, TCP", "UDP : DotNetty", "wanted", "held"], Lines.Select(l => l.ToRow()));
+        Output.Line(
+            $"Akka references between two processes{(Options.TlsFolder is null ? "" : ", with TLS")}, in turn; "
+                + $"medians of {Options.Runs} runs of {Options.Time.TotalSeconds:0.##} s");
+        Output.Line(
+            $"Ask has {Questions.Options.Runs} runs of {Questions.Options.Time.TotalSeconds:0.##} s. "
+                + "Ratios are those of the means, ± their standard error");
+        ResultTable.Print(
+            ["", "ActorUdp, UDP", "ActorUdp, TCP", "DotNetty, TCP", "UDP : DotNetty", "wanted", "held"],
+            Lines.Select(l => l.ToRow()));
     }
 
     /// <param name="What">What was measured.</param>
@@ -85,7 +96,8 @@ internal sealed record RemoteReport : IBenchReport
             Func<double, double, double, bool> holds)
         {
             double[][] runs = [.. report.Subjects.Select(subject => figures(subject).ToArray())];
-            return new(what, Median.Of(runs[0]), Median.Of(runs[1]), Median.Of(runs[2]), Ratio.Of(runs[0], runs[2]), wanted, holds);
+            return new(
+                what, Median.Of(runs[0]), Median.Of(runs[1]), Median.Of(runs[2]), Ratio.Of(runs[0], runs[2]), wanted, holds);
         }
 
         public string[] ToRow() =>

@@ -34,7 +34,8 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
         var format = options.GetFormat();
         try
         {
-            var target = await (RemoteReceiver.ExtractorOf(options) is null ? end.FindAsync(CountingActor.Recipient) : end.JoinAsync());
+            var target =
+                await (RemoteReceiver.ExtractorOf(options) is null ? end.FindAsync(CountingActor.Recipient) : end.JoinAsync());
             var create = options.InEnvelopes ? number => CountingRegion.Envelop(format.Create(number)) : format.Create;
             end._targets = options.Recipients == 0 ? [target] : await end.FindRecipientsAsync();
             var entities = options.Kind == BenchKind.Region ? CountingRegion.Entities : 1;
@@ -54,7 +55,8 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
     public async Task<IActorRef> JoinAsync()
     {
         await Cluster.Get(node.System).JoinAsync(Address.Parse(address));
-        var proxy = await ClusterSharding.Get(node.System).StartProxyAsync(RemoteReceiver.Region, "", RemoteReceiver.ExtractorOf(options)!);
+        var proxy = await ClusterSharding.Get(node.System)
+            .StartProxyAsync(RemoteReceiver.Region, "", RemoteReceiver.ExtractorOf(options)!);
         while (options.Hosts > 1 && (await proxy.Ask<CurrentRegions>(GetCurrentRegions.Instance)).Regions.Count < options.Hosts)
             await Task.Delay(100);
         foreach (var some in _queries.Chunk(1_000))
@@ -76,7 +78,8 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
     /// <summary>Ends the messages of <see cref="SendAsync"/> for good, without a last one.</summary>
     public void Stop() => node.System.Stop(_teller);
 
-    public Task<long> SendAsync(TimeSpan time, CancellationToken cancellationToken) => TellingActor.RunAsync(_teller, time, cancellationToken);
+    public Task<long> SendAsync(TimeSpan time, CancellationToken cancellationToken) =>
+        TellingActor.RunAsync(_teller, time, cancellationToken);
 
     /// <summary>Sends a new message whenever one is due.</summary>
     public Task PaceAsync(JsonObject timetable)
@@ -130,7 +133,10 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
         if (_queries.Length > 0)
             return await questions.AskAsync(entity => _targets[0].Ask<object>(_queries[entity], limit), _queries.Length);
         if (options.Recipients > 0)
-            return await questions.AskAsync(actor => _targets[actor].Ask<Int64Value>(ProtobufMessages.Request, limit), _targets.Length);
+        {
+            return await questions.AskAsync(
+                actor => _targets[actor].Ask<Int64Value>(ProtobufMessages.Request, limit), _targets.Length);
+        }
         object[] messages = [options.Format is null ? "hi" : options.GetFormat().Create(OrderNumber.Of(0))];
         while (_clients.Count < questions.Clients)
         {
@@ -169,7 +175,10 @@ internal sealed class RemoteSender(RemoteSystem node, string address, BenchOptio
     {
         List<IActorRef> found = [];
         foreach (var some in Enumerable.Range(0, options.Recipients).Chunk(1_000))
-            found.AddRange(await Task.WhenAll(some.Select(recipient => FindAsync(RemoteReceiver.RecipientOf(recipient, options)))));
+        {
+            found.AddRange(
+                await Task.WhenAll(some.Select(recipient => FindAsync(RemoteReceiver.RecipientOf(recipient, options)))));
+        }
         return [.. found];
     }
 }

@@ -44,24 +44,38 @@ internal static class BenchTable
     }
 
     private static string[] RateColumns(SubjectFigures own) =>
-        ["subject", "messages/s", "MB/s", "lowest", "highest", $"{own.Name} : it", "CPU µs/message", "B allocated/message, send + receive", "B beyond payload"];
+        [
+            "subject", "messages/s", "MB/s", "lowest", "highest", $"{own.Name} : it",
+            "CPU µs/message", "B allocated/message, send + receive", "B beyond payload",
+        ];
 
     /// <summary>What was measured.</summary>
     public static string Title(BenchOptions options) => options.Kind switch
     {
-        BenchKind.Throughput => $"{options.Size} B one way, {(options.Tells ? "to an actor" : options.InBatches ? "to a handler, in batches" : "to a handler")}, {Runs(options)}",
-        BenchKind.Replicas => $"{options.Size} B one way between replicas, {(options.InBatches ? "in batches, " : "")}{Runs(options)}",
+        BenchKind.Throughput =>
+            $"{options.Size} B one way, "
+            + $"{(options.Tells ? "to an actor" : options.InBatches ? "to a handler, in batches" : "to a handler")}, "
+            + $"{Runs(options)}",
+        BenchKind.Replicas =>
+            $"{options.Size} B one way between replicas, {(options.InBatches ? "in batches, " : "")}{Runs(options)}",
         BenchKind.Bulk => $"{Human.Bytes(options.Size)} one way on the bulk channel, {Runs(options)}",
-        BenchKind.Hol => $"{options.PingSize} B there and back every {Human.Duration(options.Interval)} beside messages of {Human.Bytes(options.Size)}, {Runs(options)}",
-        _ => $"{options.Size} B there and back, {(options.Interval > TimeSpan.Zero ? "every " + Human.Duration(options.Interval) : "one after the other")}, {Runs(options)}",
+        BenchKind.Hol =>
+            $"{options.PingSize} B there and back every {Human.Duration(options.Interval)} beside messages of "
+            + $"{Human.Bytes(options.Size)}, {Runs(options)}",
+        _ =>
+            $"{options.Size} B there and back, "
+            + $"{(options.Interval > TimeSpan.Zero ? "every " + Human.Duration(options.Interval) : "one after the other")}, "
+            + $"{Runs(options)}",
     };
 
     private static string Runs(BenchOptions options) =>
-        $"{(options.TlsFolder is null ? "" : "with TLS, ")}medians of {options.Runs} {(options.Runs == 1 ? "run" : "runs")} of {options.Time.TotalSeconds:0.##} s";
+        $"{(options.TlsFolder is null ? "" : "with TLS, ")}medians of {options.Runs} {(options.Runs == 1 ? "run" : "runs")} of "
+        + $"{options.Time.TotalSeconds:0.##} s";
 
     private static IEnumerable<string> RoundTripColumns(SubjectFigures own)
     {
-        string[] columns = ["subject", "p50 µs", "p90 µs", "p99 µs", "p99.9 µs", "max µs", $"p50 {own.Name} : it", $"p99 {own.Name} : it"];
+        string[] columns =
+            ["subject", "p50 µs", "p90 µs", "p99 µs", "p99.9 µs", "max µs", $"p50 {own.Name} : it", $"p99 {own.Name} : it"];
         return own.Rates.Count > 0 ? [.. columns, "bulk MB/s"] : [.. columns, "CPU µs/ping"];
     }
 

@@ -36,7 +36,9 @@ internal sealed class CompareEnd
         commands
             .On("compare-start", command => BenchNode.Value(end.Start(Argument<NodeOptions>(command))))
             .On("compare-connect", async command => BenchNode.Value(await end.TryConnectAsync(Argument<string>(command))))
-            .On("compare-measure", async command => BenchNode.Value(await end.MeasureAsync(Argument<PartRequest>(command), commands.Ended)))
+            .On(
+                "compare-measure",
+                async command => BenchNode.Value(await end.MeasureAsync(Argument<PartRequest>(command), commands.Ended)))
             .On("compare-status", command => BenchNode.Value(end.Status()))
             .On("compare-runtime", command => BenchNode.Value(WebSettings.Describe()));
     }

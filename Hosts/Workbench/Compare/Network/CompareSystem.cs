@@ -31,7 +31,8 @@ internal static class CompareSystem
     public static RemoteSystem Create(NodeOptions options)
     {
         // Only the shared socket has the given address. For other sockets, the system would choose one.
-        var own = Records with { Main = options.Transport, Settings = options.IsListener ? "actor-udp.send-socket = shared" : "" };
+        var own =
+            Records with { Main = options.Transport, Settings = options.IsListener ? "actor-udp.send-socket = shared" : "" };
         var hocon = $$"""
             {{MessageFilter.Settings}}
             akka.loglevel = OFF

@@ -10,7 +10,10 @@ namespace ActorUdp.Workbench.Fuzz.Datagrams;
 internal sealed class FrameForge(Random random, ConnectionSide sender)
 {
     private static readonly FrameType[] _ofDialer =
-        [FrameType.Stream, FrameType.Stream, FrameType.Stream, FrameType.Stream, FrameType.Blocked, FrameType.Datagram, FrameType.Ping];
+        [
+            FrameType.Stream, FrameType.Stream, FrameType.Stream, FrameType.Stream,
+            FrameType.Blocked, FrameType.Datagram, FrameType.Ping,
+        ];
 
     private static readonly FrameType[] _ofListener =
         [FrameType.Ack, FrameType.Ack, FrameType.Ack, FrameType.Ack, FrameType.Window, FrameType.Budget];

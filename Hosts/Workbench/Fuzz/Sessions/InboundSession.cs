@@ -99,7 +99,8 @@ internal sealed class InboundSession : Session
             if (!isOurs)
             {
                 Must.Hold(
-                    !_connection.PollEvent(out _) && !_connection.PollMessage(out _) && _connection.PollTransmit(_buffer, Now) == 0,
+                    !_connection.PollEvent(out _) && !_connection.PollMessage(out _)
+                        && _connection.PollTransmit(_buffer, Now) == 0,
                     "a datagram that is not of this connection has no effect");
             }
         }
@@ -157,7 +158,8 @@ internal sealed class InboundSession : Session
                 Datagram.Open(_buffer.AsSpan(0, length), out var header, out var body) == Verdict.Ok
                 && FrameReader.Check(body, ConnectionSide.Listener, out _) == Verdict.Ok,
                 "what a listener sends is valid");
-            Must.Hold(header.ConnectionId == DialerId && header.PacketNumber > _largestSent, "packet numbers of a listener go up");
+            Must.Hold(
+                header.ConnectionId == DialerId && header.PacketNumber > _largestSent, "packet numbers of a listener go up");
             _largestSent = header.PacketNumber;
             var path = (int)_connection.Destination!;
             _bytesTo[path] += length;

@@ -76,7 +76,9 @@ internal sealed class OutboundSession : Session
         _connection.Abort(UndeliveredReason.Aborted, Now);
         RunTimersAndPoll();
         var stats = _connection.Stats;
-        Must.Hold(_isClosed && _connection.State == OutboundState.Closed && _connection.NextTimeout is null, "an aborted connection is closed");
+        Must.Hold(
+            _isClosed && _connection.State == OutboundState.Closed && _connection.NextTimeout is null,
+            "an aborted connection is closed");
         Must.Equal(_reported, stats.MessagesUndelivered, "undelivered messages are reported");
         Must.Equal(
             stats.MessagesAccepted,
@@ -147,7 +149,8 @@ internal sealed class OutboundSession : Session
         }
         var stats = _connection.Stats;
         Must.Hold(
-            stats.BytesInFlight >= 0 && stats.ControlQueuedBytes >= 0 && stats.OrdinaryQueuedBytes >= 0 && stats.BulkQueuedBytes >= 0
+            stats.BytesInFlight >= 0 && stats.ControlQueuedBytes >= 0 && stats.OrdinaryQueuedBytes >= 0
+                && stats.BulkQueuedBytes >= 0
             && stats.CongestionWindow >= 0 && stats.Rtt >= TimeSpan.Zero,
             "figures are not negative");
         Must.BeAtMost(stats.CongestionWindow, Settings.MaximumCongestionWindow, "the congestion window has a bound");
@@ -193,7 +196,8 @@ internal sealed class OutboundSession : Session
         if (header.Type == PacketType.Hello)
         {
             Must.Hold(
-                header.ConnectionId == _connection.LocalConnectionId && HelloMessage.Read(body, out _) == Verdict.Ok, "what a dialer sends is a Hello");
+                header.ConnectionId == _connection.LocalConnectionId && HelloMessage.Read(body, out _) == Verdict.Ok,
+                "what a dialer sends is a Hello");
             return;
         }
         Must.Hold(
@@ -211,7 +215,8 @@ internal sealed class OutboundSession : Session
         OutboundStats Stats, MonotonicNanos? NextTimeout, ulong RemoteUid, ulong LocalId, ulong RemoteId, bool IsDrained)
     {
         public static Snapshot Of(OutboundConnection connection) => new(
-            connection.Stats, connection.NextTimeout, connection.RemoteUid, connection.LocalConnectionId, connection.RemoteConnectionId,
+            connection.Stats, connection.NextTimeout, connection.RemoteUid,
+            connection.LocalConnectionId, connection.RemoteConnectionId,
             connection.IsDrained);
     }
 }

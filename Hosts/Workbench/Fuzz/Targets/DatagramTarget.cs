@@ -57,8 +57,11 @@ internal static class DatagramTarget
             Must.Hold(Rewrite(ref writer, frame), "a frame that was read can be written");
         }
         Must.Hold(!frames.TryNext(out _, out var again) && again == verdict, "a reader at its end stays there");
-        Must.Hold((ofDialer == Verdict.Ok) == (verdict == Verdict.Ok && byDialer), "Check and TryNext agree on what a dialer sends");
-        Must.Hold((ofListener == Verdict.Ok) == (verdict == Verdict.Ok && byListener), "Check and TryNext agree on what a listener sends");
+        Must.Hold(
+            (ofDialer == Verdict.Ok) == (verdict == Verdict.Ok && byDialer), "Check and TryNext agree on what a dialer sends");
+        Must.Hold(
+            (ofListener == Verdict.Ok) == (verdict == Verdict.Ok && byListener),
+            "Check and TryNext agree on what a listener sends");
         Must.Hold(ofDialer != Verdict.Ok || elicits == asks, "Check and TryNext agree on what asks for an acknowledgement");
         trail.See(5, (long)verdict, (long)last);
         trail.See(3, (long)ofDialer, (long)ofListener);
@@ -79,7 +82,9 @@ internal static class DatagramTarget
         foreach (var range in frame.Ack)
         {
             Must.Hold(range.Smallest <= range.Largest, "an ACK range is not upside down");
-            Must.Hold(ranges == 0 ? range.Largest == frame.Ack.Largest : range.Largest < below - 1, "ACK ranges go down and do not touch");
+            Must.Hold(
+                ranges == 0 ? range.Largest == frame.Ack.Largest : range.Largest < below - 1,
+                "ACK ranges go down and do not touch");
             below = range.Smallest;
             ranges++;
         }

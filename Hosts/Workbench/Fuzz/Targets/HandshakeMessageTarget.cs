@@ -71,7 +71,8 @@ internal static class HandshakeMessageTarget
             && again.OrdinaryLanes == hello.OrdinaryLanes && again.IsSecure == hello.IsSecure
             && again.Uid == hello.Uid && again.Cookie.SequenceEqual(hello.Cookie)
             && again.ClusterId.SequenceEqual(hello.ClusterId) && again.NodeName.SequenceEqual(hello.NodeName)
-            && again.AdvertisedAddress.SequenceEqual(hello.AdvertisedAddress) && again.ApplicationVersion == hello.ApplicationVersion,
+            && again.AdvertisedAddress.SequenceEqual(hello.AdvertisedAddress)
+            && again.ApplicationVersion == hello.ApplicationVersion,
             "a Hello that is written again reads the same");
         return verdict;
     }
@@ -79,7 +80,8 @@ internal static class HandshakeMessageTarget
     private static Verdict Retry(ReadOnlySpan<byte> body, byte[] buffer)
     {
         var verdict = RetryMessage.Read(body, out var retry);
-        Must.Hold((verdict == Verdict.Ok) != retry.Cookie.IsEmpty, "a Retry that is read has a cookie, one that is refused has none");
+        Must.Hold(
+            (verdict == Verdict.Ok) != retry.Cookie.IsEmpty, "a Retry that is read has a cookie, one that is refused has none");
         if (verdict != Verdict.Ok)
             return verdict;
         var length = retry.Write(buffer, 1, 0);
@@ -97,17 +99,20 @@ internal static class HandshakeMessageTarget
             return verdict;
         Must.Hold(
             welcome.ConnectionId != 0 && welcome.Uid != 0 && welcome.InitialWindow > 0 && welcome.MaximumMessageSize > 0
-            && welcome.OrdinaryLanes is > 0 and <= 64 && welcome.DatagramSize is >= Datagram.HelloMinimumSize and <= Datagram.MaximumSize,
+            && welcome.OrdinaryLanes is > 0 and <= 64
+            && welcome.DatagramSize is >= Datagram.HelloMinimumSize and <= Datagram.MaximumSize,
             "a Welcome that is read has allowed values");
         var length = welcome.Write(buffer, 1);
         Must.Hold(
             WelcomeMessage.Read(BodyOf(buffer, length), out var again) == Verdict.Ok, "a Welcome that is written can be read");
         Must.Hold(
             again.Version == welcome.Version && again.OrdinaryLanes == welcome.OrdinaryLanes
-            && again.MaximumAckDelayMicroseconds == welcome.MaximumAckDelayMicroseconds && again.DatagramSize == welcome.DatagramSize
+            && again.MaximumAckDelayMicroseconds == welcome.MaximumAckDelayMicroseconds
+            && again.DatagramSize == welcome.DatagramSize
             && again.Compression == welcome.Compression && again.Features == welcome.Features
             && again.MaximumMessageSize == welcome.MaximumMessageSize && again.InitialWindow == welcome.InitialWindow
-            && again.ConnectionId == welcome.ConnectionId && again.Uid == welcome.Uid && again.ResetToken.Matches(welcome.ResetToken)
+            && again.ConnectionId == welcome.ConnectionId && again.Uid == welcome.Uid
+            && again.ResetToken.Matches(welcome.ResetToken)
             && again.NodeName.SequenceEqual(welcome.NodeName),
             "a Welcome that is written again reads the same");
         return verdict;
@@ -116,7 +121,9 @@ internal static class HandshakeMessageTarget
     private static Verdict Reject(ReadOnlySpan<byte> body, byte[] buffer)
     {
         var verdict = RejectMessage.Read(body, out var reject);
-        Must.Hold((verdict == Verdict.Ok) == (reject.Uid != 0), "a Reject that is read has an incarnation, one that is refused has none");
+        Must.Hold(
+            (verdict == Verdict.Ok) == (reject.Uid != 0),
+            "a Reject that is read has an incarnation, one that is refused has none");
         if (verdict != Verdict.Ok)
             return verdict;
         Must.Hold(Enum.IsDefined(reject.Reason), "a Reject's reason is a known one");
@@ -143,16 +150,20 @@ internal static class HandshakeMessageTarget
     private static Verdict Handshake(ReadOnlySpan<byte> body, byte[] buffer)
     {
         var verdict = HandshakeMessage.Read(body, out var message);
-        Must.Hold((verdict == Verdict.Ok) == (message.SourceId != 0), "a Handshake that is read has a source, one that is refused has none");
+        Must.Hold(
+            (verdict == Verdict.Ok) == (message.SourceId != 0),
+            "a Handshake that is read has a source, one that is refused has none");
         if (verdict != Verdict.Ok)
             return verdict;
         Must.Hold(
-            message.Start + (long)message.Bytes.Length <= HandshakeMessage.MaximumStream && message.Acknowledged <= HandshakeMessage.MaximumStream,
+            message.Start + (long)message.Bytes.Length <= HandshakeMessage.MaximumStream
+                && message.Acknowledged <= HandshakeMessage.MaximumStream,
             "a stream has a maximum length");
         var length = message.Write(buffer, 1);
         Must.Hold(
             HandshakeMessage.Read(BodyOf(buffer, length), out var again) == Verdict.Ok && again.SourceId == message.SourceId
-            && again.Start == message.Start && again.Acknowledged == message.Acknowledged && again.Bytes.SequenceEqual(message.Bytes),
+            && again.Start == message.Start && again.Acknowledged == message.Acknowledged
+            && again.Bytes.SequenceEqual(message.Bytes),
             "a Handshake that is written again reads the same");
         return verdict;
     }

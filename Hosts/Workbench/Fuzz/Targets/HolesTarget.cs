@@ -16,7 +16,8 @@ internal static class HolesTarget
     private const int MaximumFrames = 32 << 10;
     private const ulong LocalId = 0x1001;
 
-    private static readonly ProtocolSettings _settings = new() { OrdinaryLanes = 1, InitialWindow = 1 << 20, MaximumWindow = 1 << 20 };
+    private static readonly ProtocolSettings _settings =
+        new() { OrdinaryLanes = 1, InitialWindow = 1 << 20, MaximumWindow = 1 << 20 };
     private static readonly LocalIdentity _identity = new(22, "c", "listener", "");
     private static readonly HelloInfo _dialer = new(11, 0x2001, "c", "dialer", "", 1);
     private static readonly MonotonicNanos _now = new(MonotonicNanos.PerSecond);

@@ -69,7 +69,9 @@ internal static class ListenerTarget
             && SameText(info.NodeName, hello.NodeName)
             && SameText(info.AdvertisedAddress, hello.AdvertisedAddress) && SameText(info.ClusterId, hello.ClusterId),
             "a proven dialer is who it says");
-        Must.Hold((info.WantsTls || info.ClusterId == _identity.ClusterId) && info.Uid != _identity.Uid, "a proven dialer is of this cluster and not this node");
+        Must.Hold(
+            (info.WantsTls || info.ClusterId == _identity.ClusterId) && info.Uid != _identity.Uid,
+            "a proven dialer is of this cluster and not this node");
         return "Proven";
     }
 
@@ -78,7 +80,9 @@ internal static class ListenerTarget
         var isProof = IsProof(datagram, source, out var header, out _);
         Must.Hold(Datagram.Open(reply, out var answer, out _) == Verdict.Ok, "a reply is a datagram");
         Must.Hold(answer.ConnectionId == header.ConnectionId, "a reply goes to the dialer that asked");
-        Must.Hold(answer.Type == (isProof ? PacketType.Reject : PacketType.Retry), "a dialer hears reasons only when it has proved its address");
+        Must.Hold(
+            answer.Type == (isProof ? PacketType.Reject : PacketType.Retry),
+            "a dialer hears reasons only when it has proved its address");
         return answer.Type == PacketType.Reject ? "Rejected" : "Retried";
     }
 

@@ -20,7 +20,10 @@ internal static class ParserTargets
     private static readonly string _folder = Path.GetFullPath("/received");
 
     private static readonly string[] _addresses =
-        ["127.0.0.1:9000", "udp://host:1", "[::1]:65535", "[fe80::1%eth0]:5", "peer-0123456789abcdef:0", "a:b:1", "host:99999", ":1", "udp://", "[]:1", "ß:1"];
+        [
+            "127.0.0.1:9000", "udp://host:1", "[::1]:65535", "[fe80::1%eth0]:5",
+            "peer-0123456789abcdef:0", "a:b:1", "host:99999", ":1", "udp://", "[]:1", "ß:1",
+        ];
 
     private static readonly string[] _names =
     [
@@ -70,7 +73,9 @@ internal static class ParserTargets
         trail.See(2, Magnitude(recipient.Length), Magnitude(replyTo.Length));
         Must.Hold(input[0] < 0x80, "the first byte of an envelope is below 0x80");
         Must.Hold(
-            isShort ? number == shortNumber && heading.IsEmpty && payload.Length == input.Length - 1 : payload.Length < input.Length - 1,
+            isShort
+                ? number == shortNumber && heading.IsEmpty && payload.Length == input.Length - 1
+                : payload.Length < input.Length - 1,
             "both ways to read an envelope agree");
         Must.Hold(number is >= 0 and <= Envelope.MaximumNumber, "numbers have a limit");
         Must.Hold(heading.IsEmpty ? number > 0 : !recipient.IsEmpty, "a message has a recipient or the number of a heading");
@@ -128,7 +133,8 @@ internal static class ParserTargets
     {
         var name = Encoding.UTF8.GetString(input);
         var partial = FileName.Partial(name, StreamFrameTarget.Id);
-        Must.BeAtMost(Encoding.UTF8.GetByteCount(partial), FileName.MaximumBytes, "the name of an incomplete file is short enough");
+        Must.BeAtMost(
+            Encoding.UTF8.GetByteCount(partial), FileName.MaximumBytes, "the name of an incomplete file is short enough");
         var isTaken = FileName.Fault(name, windows: false) is null;
         var faultOnWindows = FileName.Fault(name, windows: true);
         trail.See(1, Magnitude(name.Length), isTaken ? 1 : 0);
@@ -136,7 +142,8 @@ internal static class ParserTargets
         Must.Hold(isTaken || faultOnWindows is not null, "what Windows takes, others take");
         if (!isTaken)
             return false;
-        Must.Hold(name.Length > 0 && Encoding.UTF8.GetByteCount(name) <= FileName.MaximumBytes, "a name that is taken is short enough");
+        Must.Hold(
+            name.Length > 0 && Encoding.UTF8.GetByteCount(name) <= FileName.MaximumBytes, "a name that is taken is short enough");
         var isRefusedHere = OperatingSystem.IsWindows() && faultOnWindows is not null;
         Must.Hold(isRefusedHere || IsInFolder(name), "a name that is taken names a file in the folder");
         Must.Hold(IsInFolder(partial), "an incomplete file is in the folder");
@@ -209,7 +216,8 @@ internal static class ParserTargets
             return false;
         trail.See(1, Magnitude(address.Host.Length), (address.IsUnadvertised ? 1 : 0) + (text.Contains('[') ? 2 : 0));
         Must.Hold(address.Port is >= 0 and <= 65_535, "a port is one");
-        Must.Hold(PeerAddress.TryParse(address.HostAndPort, out var again) && again == address, "host and port read the same again");
+        Must.Hold(
+            PeerAddress.TryParse(address.HostAndPort, out var again) && again == address, "host and port read the same again");
         Must.Hold(PeerAddress.TryParse(address.ToString(), out again) && again == address, "a URI reads the same again");
         return true;
     }

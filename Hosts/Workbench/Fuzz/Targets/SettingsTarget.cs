@@ -17,8 +17,10 @@ internal static class SettingsTarget
 
     private static readonly string[] _values =
     [
-        "0", "1", "-1", "4", "3", "9000", "65536", "99999999999999999999", "1e3", "1.5", "0.1", "NaN", "Infinity", "-0", "5s", "100 ms", "1 us", "0s",
-        "-5s", "infinite", "10 days", "1 KiB", "64MiB", "1.5 MB", "9999999999 TiB", "on", "off", "yes", "cubic", "fixed", "connected", "shared", "a b",
+        "0", "1", "-1", "4", "3", "9000", "65536", "99999999999999999999", "1e3", "1.5",
+        "0.1", "NaN", "Infinity", "-0", "5s", "100 ms", "1 us", "0s",
+        "-5s", "infinite", "10 days", "1 KiB", "64MiB", "1.5 MB", "9999999999 TiB", "on",
+        "off", "yes", "cubic", "fixed", "connected", "shared", "a b",
         "", " ", "127.0.0.1", "::1", "äöü", "\u0000", "\"",
     ];
 

@@ -39,7 +39,9 @@ internal static class StreamFrameTarget
         if (StreamFrame.Chunk.TryRead(input, out var id, out var offset, out var bytes))
         {
             trail.Count("Chunk");
-            Must.Hold(offset >= 0 && offset + bytes.Length >= 0 && bytes.Length == input.Length - StreamFrame.Chunk.HeaderLength, "a chunk has a valid range");
+            Must.Hold(
+                offset >= 0 && offset + bytes.Length >= 0 && bytes.Length == input.Length - StreamFrame.Chunk.HeaderLength,
+                "a chunk has a valid range");
             Span<byte> header = stackalloc byte[StreamFrame.Chunk.HeaderLength];
             StreamFrame.Chunk.WriteHeader(header, id, offset);
             Must.Hold(header.SequenceEqual(input.AsSpan(0, header.Length)), "a chunk's header is written as it was read");
@@ -59,7 +61,9 @@ internal static class StreamFrameTarget
         var sender = new OutgoingStream(frame.Id, Id, "name", 100_000, default, TimeSpan.FromSeconds(30), default);
         sender.PollFrame(default);
         sender.OnFrame(frame, default);
-        Must.Hold(sender.Position is >= 0 and <= 100_000 && sender.Stored <= sender.Position && sender.Room >= 0, "a receiver can't move a sender beyond its content");
+        Must.Hold(
+            sender.Position is >= 0 and <= 100_000 && sender.Stored <= sender.Position && sender.Room >= 0,
+            "a receiver can't move a sender beyond its content");
     }
 
     private static void Receive(Action<IncomingStream> input)

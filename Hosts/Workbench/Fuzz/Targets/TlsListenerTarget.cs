@@ -16,7 +16,8 @@ internal sealed class TlsListenerTarget
     private const int Dialers = 8;
 
     private static readonly LocalIdentity _identity = new(22, "c", "listener", "");
-    private readonly ListenerHandshake _listener = new(ProtocolSettings.Default, _identity, new byte[Cookie.KeySize], new byte[Cookie.KeySize]);
+    private readonly ListenerHandshake _listener =
+        new(ProtocolSettings.Default, _identity, new byte[Cookie.KeySize], new byte[Cookie.KeySize]);
     private readonly byte[] _buffer = new byte[Datagram.HelloMinimumSize];
     private readonly byte[] _bytes = new byte[1_100];
     private readonly ulong[] _handshakeIds = new ulong[Dialers];
@@ -24,7 +25,8 @@ internal sealed class TlsListenerTarget
 
     // The memory is for up to 64 exchanges. Each has some arrays with handshake data.
     public static FuzzTarget Target { get; } = new(
-        "tls-listener", random => random.Bytes(StepLength * random.Between(2, 64)), (input, trail) => new TlsListenerTarget().Run(input, trail), 8 << 20)
+        "tls-listener", random => random.Bytes(StepLength * random.Between(2, 64)),
+        (input, trail) => new TlsListenerTarget().Run(input, trail), 8 << 20)
     {
         MaximumLength = 64 * StepLength,
     };
@@ -33,16 +35,24 @@ internal sealed class TlsListenerTarget
     {
         var now = new MonotonicNanos(MonotonicNanos.PerSecond);
         ulong ids = 100;
-        var handshakes = new InboundHandshakes(ProtocolSettings.Default, _listener, _ => new FakeExchange(isDialer: false), () => ++ids);
+        var handshakes = new InboundHandshakes(
+            ProtocolSettings.Default, _listener, _ => new FakeExchange(isDialer: false), () => ++ids);
         for (; input.Length >= StepLength; input = input[StepLength..])
         {
             var dialer = input[1] % Dialers;
             if (input[0] % 4 == 0)
-                handshakes.OnHello(new HelloInfo(11, (ulong)dialer + 1, "", "", "", 4) { WantsTls = true }, (ulong)(dialer / 2), dialer, now);
+            {
+                handshakes.OnHello(
+                    new HelloInfo(11, (ulong)dialer + 1, "", "", "", 4) { WantsTls = true }, (ulong)(dialer / 2), dialer, now);
+            }
             else if (input[0] % 4 == 1)
+            {
                 now = now.Plus(input[2] * 20 * MonotonicNanos.PerMillisecond);
+            }
             else
+            {
                 trail.Count(Receive(handshakes, dialer, input[2..], now));
+            }
             Poll(handshakes, now);
         }
         trail.See(1, handshakes.Count);
@@ -85,7 +95,9 @@ internal sealed class TlsListenerTarget
             var dialer = (int)path!;
             var isDatagram = Datagram.Open(_buffer.AsSpan(0, length), out var header, out var body) == Verdict.Ok;
             var isValid = HandshakeMessage.Read(body, out var message) == Verdict.Ok;
-            Must.Hold(isDatagram && isValid && header.ConnectionId == (ulong)dialer + 1, "what is sent is valid, and goes to the dialer");
+            Must.Hold(
+                isDatagram && isValid && header.ConnectionId == (ulong)dialer + 1,
+                "what is sent is valid, and goes to the dialer");
             if (_handshakeIds[dialer] != message.SourceId)
                 _sent[dialer] = 0;
             _handshakeIds[dialer] = message.SourceId;

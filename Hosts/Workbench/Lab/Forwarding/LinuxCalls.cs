@@ -31,7 +31,8 @@ internal static class LinuxCalls
     /// <summary>Creates a TUN device in the current network namespace. It exists as long as the descriptor.</summary>
     public static int OpenTun(string name)
     {
-        var descriptor = Check(Open("/dev/net/tun\0"u8.ToArray(), OpenReadWrite | OpenNonBlocking | OpenCloseOnExec), "open /dev/net/tun");
+        var descriptor = Check(
+            Open("/dev/net/tun\0"u8.ToArray(), OpenReadWrite | OpenNonBlocking | OpenCloseOnExec), "open /dev/net/tun");
         var request = new byte[InterfaceRequestLength];
         System.Text.Encoding.ASCII.GetBytes(name, request.AsSpan(0, InterfaceNameLength - 1));
         BitConverter.TryWriteBytes(request.AsSpan(InterfaceNameLength), (short)(TunMode | TunNoHeader));

@@ -36,7 +36,9 @@ internal sealed class AkkaMeasurement(AkkaScenario scenario, BenchOptions option
     };
 
     /// <param name="say">Gets each step.</param>
-    /// <param name="needsRival">Decides from ActorUdp's figures whether DotNetty runs, although the options have no rival.</param>
+    /// <param name="needsRival">
+    /// Decides from ActorUdp's figures whether DotNetty runs, although the options have no rival.
+    /// </param>
     public async Task<AkkaReport> RunAsync(Action<string> say, Func<AkkaReport, bool>? needsRival = null)
     {
         await using var network = await LabNetwork.BuildAsync(_plan, cancelled);
@@ -92,7 +94,8 @@ internal sealed class AkkaMeasurement(AkkaScenario scenario, BenchOptions option
         }
 
         // On a busy machine, questions that were due may not have been sent yet.
-        await PollAsync<PingLog>(pair, pair.Sender, "akka-asked", log => log.Sent is [.., var last] && last >= periods[^1].To.Began);
+        await PollAsync<PingLog>(
+            pair, pair.Sender, "akka-asked", log => log.Sent is [.., var last] && last >= periods[^1].To.Began);
         await Task.WhenAll(senders.Select(node => pair.AskAsync(node, "akka-stop")));
         await flows.EndAsync();
 
@@ -101,7 +104,10 @@ internal sealed class AkkaMeasurement(AkkaScenario scenario, BenchOptions option
         for (var round = 1; round < MaximumWaitsForAnswers && periods.Exists(period => !HasAnswers(period)); round++)
             asks = await PollAsync<PingLog>(pair, pair.Sender, "akka-asked", log => !log.Answered.Contains(0));
         return [.. periods.Select(period => PeriodFigures.Between(period.From, period.To, asks, scenario))
-            .Select(of => of.Asks.Answered > 0 ? of : of with { Problems = [.. of.Problems, $"none of {of.Asks.Unanswered} questions was answered"] })];
+            .Select(of =>
+                of.Asks.Answered > 0
+                    ? of
+                    : of with { Problems = [.. of.Problems, $"none of {of.Asks.Unanswered} questions was answered"] })];
 
         bool HasAnswers((Look From, Look To) period) => asks.Between(period.From.Ended, period.To.Began).Answered > 0;
 
@@ -119,7 +125,10 @@ internal sealed class AkkaMeasurement(AkkaScenario scenario, BenchOptions option
             var nodes = Task.WhenAll(senders.Prepend(pair.Receiver).Select(node => pair.AskAsync<NodeLook>(node, "akka-look")));
             var neighbours = flows.LookAsync();
             var packets = new Bottleneck(_plan).Count();
-            return new Look(began, await nodes, await neighbours, packets, Stopwatch.GetTimestamp()) { Machine = MachineTime.Now() };
+            return new Look(began, await nodes, await neighbours, packets, Stopwatch.GetTimestamp())
+            {
+                Machine = MachineTime.Now(),
+            };
         }
     }
 

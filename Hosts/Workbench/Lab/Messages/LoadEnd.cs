@@ -62,7 +62,8 @@ internal sealed class LoadEnd(BenchOptions options, RemoteSystem node, ArrivalTa
         if (!isReceiver)
             return new(options, new RemoteSystem(options, new NodePlace(LabPlan.ClientAddress)), []);
         var end = await RemoteReceiver.StartAsync(options, new NodePlace(LabPlan.ServerAddress));
-        var others = Enumerable.Range(1, AkkaScenario.MaximumSenders - 1).Select(sender => end.AddCounter(CounterOf(sender), options));
+        var others = Enumerable.Range(1, AkkaScenario.MaximumSenders - 1).Select(sender =>
+            end.AddCounter(CounterOf(sender), options));
         return new(options, end, [end.Arrivals, .. others]);
     }
 

@@ -15,5 +15,6 @@ internal readonly record struct MachineTime(long Idle, long All)
         return new(ticks[IdleColumn] + ticks[WaitingColumn], ticks.Sum());
     }
 
-    public double BusyShareSince(MachineTime earlier) => All == earlier.All ? 0 : 1 - ((double)(Idle - earlier.Idle) / (All - earlier.All));
+    public double BusyShareSince(MachineTime earlier) =>
+        All == earlier.All ? 0 : 1 - ((double)(Idle - earlier.Idle) / (All - earlier.All));
 }

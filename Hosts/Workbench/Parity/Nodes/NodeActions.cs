@@ -29,7 +29,8 @@ internal static class NodeActions
             Act.Farewell => AskAsync(system, ActorAt(system, to, "farewell"), "text", timeLimit),
             Act.Forward => ForwardAsync(system, to, (string)command["third"]!, timeLimit),
             Act.Children => AskChildrenAsync(system, to, timeLimit),
-            Act.Tell => TellAsync(system, ActorAt(system, to, "echo"), int.Parse(detail, CultureInfo.InvariantCulture), timeLimit),
+            Act.Tell =>
+                TellAsync(system, ActorAt(system, to, "echo"), int.Parse(detail, CultureInfo.InvariantCulture), timeLimit),
             Act.Identify => IdentifyAsync(system, $"{to}/user/{detail}", timeLimit),
             Act.Resolve => ResolveAsync(system, $"{to}/user/{detail}", timeLimit),
             Act.Deploy => DeployAsync(system, to, timeLimit),
@@ -59,7 +60,8 @@ internal static class NodeActions
     }
 
     /// <summary>Asks the actor of a node that answers everything.</summary>
-    public static Task<Outcome> AskAsync(ActorSystem system, string address) => AskAsync(system, ActorAt(system, address, "echo"), "record", LongTimeLimit);
+    public static Task<Outcome> AskAsync(ActorSystem system, string address) =>
+        AskAsync(system, ActorAt(system, address, "echo"), "record", LongTimeLimit);
 
     private static IActorRef ActorAt(ActorSystem system, string address, string name) =>
         ((ExtendedActorSystem)system).Provider.ResolveActorRef($"{address}/user/{name}");
@@ -87,7 +89,8 @@ internal static class NodeActions
             answer = await AnswerOfAsync(actor, message, timeLimit).ConfigureAwait(false);
         }
         return answer is null ? Outcome.NotAnswered
-            : message.Equals(answer) || (message is byte[] sent && answer is byte[] received && sent.SequenceEqual(received)) ? Outcome.Best("answered")
+            : message.Equals(answer) || (message is byte[] sent && answer is byte[] received && sent.SequenceEqual(received))
+                ? Outcome.Best("answered")
             : Outcome.Other("answered with something else", $"{answer}");
     }
 
@@ -106,7 +109,8 @@ internal static class NodeActions
     private static async Task<Outcome> ForwardAsync(ActorSystem system, string to, string third, TimeSpan timeLimit)
     {
         var forwarded = new Forwarded(ActorAt(system, third, "echo"), $"{Guid.NewGuid()}");
-        return forwarded.Message.Equals(await AnswerOfAsync(ActorAt(system, to, "forwarder"), forwarded, timeLimit).ConfigureAwait(false))
+        return forwarded.Message.Equals(
+            await AnswerOfAsync(ActorAt(system, to, "forwarder"), forwarded, timeLimit).ConfigureAwait(false))
             ? Outcome.Best("answered")
             : Outcome.NotAnswered;
     }
@@ -132,8 +136,10 @@ internal static class NodeActions
     /// <summary>Returns the worst outcome. A wrong answer is worse than none.</summary>
     private static async Task<Outcome> QuizAsync(ActorSystem system, string to, TimeSpan timeLimit)
     {
-        var asked = Enumerable.Range(0, ClerkActor.Questions).Select(_ => AskAsync(system, ActorAt(system, to, "echo"), "text", timeLimit));
-        return (await Task.WhenAll(asked).ConfigureAwait(false)).MinBy(outcome => (outcome.IsBest, outcome == Outcome.NotAnswered))!;
+        var asked = Enumerable.Range(0, ClerkActor.Questions).Select(_ =>
+            AskAsync(system, ActorAt(system, to, "echo"), "text", timeLimit));
+        return (await Task.WhenAll(asked).ConfigureAwait(false)).MinBy(outcome =>
+            (outcome.IsBest, outcome == Outcome.NotAnswered))!;
     }
 
     private static async Task<Outcome> AskChildrenAsync(ActorSystem system, string to, TimeSpan timeLimit)
@@ -185,7 +191,9 @@ internal static class NodeActions
             return answered;
         try
         {
-            return await actor.GracefulStop(timeLimit).ConfigureAwait(false) ? Outcome.Best("answered and stopped") : Outcome.Other("not stopped");
+            return await actor.GracefulStop(timeLimit).ConfigureAwait(false)
+                ? Outcome.Best("answered and stopped")
+                : Outcome.Other("not stopped");
         }
         catch (TaskCanceledException)
         {
@@ -196,8 +204,11 @@ internal static class NodeActions
     private static async Task<Outcome> WatchAsync(ActorSystem system, string to, string name, TimeSpan timeLimit)
     {
         var watcher = ActorOf(system, "watcher");
-        if (await AnswerOfAsync(ActorAt(system, to, "maker"), new Make(name, watcher), timeLimit).ConfigureAwait(false) is not IActorRef actor)
+        if (await AnswerOfAsync(ActorAt(system, to, "maker"), new Make(name, watcher), timeLimit)
+            .ConfigureAwait(false) is not IActorRef actor)
+        {
             return Outcome.NotAnswered;
+        }
         await watcher.Ask<string>(actor).ConfigureAwait(false);
 
         // Messages arrive in order, so the other node has received the previous ones when it answers.
@@ -220,7 +231,8 @@ internal static class NodeActions
     {
         try
         {
-            var words = await ActorOf(system, "watcher").Ask<object>(new WatchingActor.WhenTerminated(name), LongTimeLimit).ConfigureAwait(false);
+            var words = await ActorOf(system, "watcher")
+                .Ask<object>(new WatchingActor.WhenTerminated(name), LongTimeLimit).ConfigureAwait(false);
             return words is int ? Outcome.Best($"Terminated after {words} last words") : Outcome.Other("isn't watched");
         }
         catch (AskTimeoutException)
@@ -239,7 +251,8 @@ internal static class NodeActions
         var letters = 0;
         while (letters < count && await reader.ReceiveAsync(timeLimit).ConfigureAwait(false) is DeadLetter letter)
             letters += letter.Message is Lost lost && lost.Text == text ? 1 : 0;
-        return Outcome.Other(letters == count ? "all are dead letters" : letters == 0 ? "no dead letters" : "some are dead letters");
+        return Outcome.Other(
+            letters == count ? "all are dead letters" : letters == 0 ? "no dead letters" : "some are dead letters");
     }
 
     private static Task<Outcome> MisnameAsync(ActorSystem system, Address node)
@@ -257,7 +270,8 @@ internal static class NodeActions
     private static async Task<Outcome> KnockAsync(ActorSystem system, string closed, TimeSpan timeLimit)
     {
         await ResolveAsync(system, $"{closed}/user/echo", timeLimit).ConfigureAwait(false);
-        return await AwaitTableAsync(system, new PeerTable.HasFailed(Address.Parse(closed)), true, timeLimit).ConfigureAwait(false)
+        return await AwaitTableAsync(system, new PeerTable.HasFailed(Address.Parse(closed)), true, timeLimit)
+            .ConfigureAwait(false)
             ? Outcome.Best("an error event")
             : Outcome.Other("no error event");
     }

@@ -51,7 +51,9 @@ internal static class ParityNode
         var filter = (bool)command["filter"]! ? new UdpFilter() : null;
         var system = Start((string)command["system"]!, (string)command["config"]!, (string)command["original"]!, filter);
         _systems[node] = system;
-        return (string)command["join"]! is { Length: > 0 } seed ? await JoinAsync(system, seed).ConfigureAwait(false) : Outcome.Best("started");
+        return (string)command["join"]! is { Length: > 0 } seed
+            ? await JoinAsync(system, seed).ConfigureAwait(false)
+            : Outcome.Best("started");
     }
 
     private static async Task<Outcome> EndAsync(JsonObject command)
@@ -89,7 +91,8 @@ internal static class ParityNode
         using var limit = new CancellationTokenSource(NodeActions.LongTimeLimit);
         try
         {
-            await cluster.JoinAsync(seed == "self" ? cluster.SelfAddress : Address.Parse(seed), limit.Token).ConfigureAwait(false);
+            await cluster.JoinAsync(seed == "self" ? cluster.SelfAddress : Address.Parse(seed), limit.Token)
+                .ConfigureAwait(false);
             return Outcome.Best("joined");
         }
         catch (ClusterJoinFailedException e)

@@ -27,7 +27,10 @@ internal sealed record Scenario(int Seed, bool IsCluster, IReadOnlyList<NodePlan
             + (HasSecret ? ", with --secret" : "");
         text.AppendLine(CultureInfo.InvariantCulture, $"seed {Seed}: {kind}");
         foreach (var node in Nodes)
-            text.AppendLine(CultureInfo.InvariantCulture, $"  {node.Name}: {string.Join("; ", [$"system {node.System}", .. node.Settings])}");
+        {
+            text.AppendLine(
+                CultureInfo.InvariantCulture, $"  {node.Name}: {string.Join("; ", [$"system {node.System}", .. node.Settings])}");
+        }
         var number = 0;
         foreach (var step in Steps)
         {

@@ -29,7 +29,11 @@ internal static class VisitDraw
         yield return new(Visitor, Act.Start, claim == Claim.Closed ? "" : random.Pick(running), $"{claim}");
         yield return new(Visitor, Act.Ask, server, random.Pick(ScenarioDraw.Messages));
         yield return random.Pick<Step>(
-            [new(Visitor, Act.Tell, server, "100"), new(Visitor, Act.Children, server), new(Visitor, Act.Resolve, server, "echo")]);
+            [
+                new(Visitor, Act.Tell, server, "100"),
+                new(Visitor, Act.Children, server),
+                new(Visitor, Act.Resolve, server, "echo"),
+            ]);
         if (random.OneIn(2))
         {
             yield return new(Visitor, Act.Watch, server, Actor);

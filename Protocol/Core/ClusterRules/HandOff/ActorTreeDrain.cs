@@ -14,7 +14,9 @@ internal sealed class ActorTreeDrain(long closedAt, long limit = HandOffLimits.C
     private readonly long _end = closedAt + limit;
     private long _requestedAt = closedAt;
 
-    /// <summary>Whether the backlog is too long to end now. Then only requests that the stop message would overtake count.</summary>
+    /// <summary>
+    /// Whether the backlog is too long to end now. Then only requests that the stop message would overtake count.
+    /// </summary>
     public bool IsEndless { get; init; }
 
     public bool IsOver(in TreeWork work, long now)

@@ -12,7 +12,9 @@ namespace ActorUdp.Protocol;
 /// <param name="IsOwn">Whether it has sent its latest message to itself.</param>
 /// <param name="IsWrapper">Whether it only passes messages on, so that its children count as entities.</param>
 /// <param name="IsRecovering">Whether it reads its journal. That has a timeout of its own.</param>
-/// <param name="StopsInOrder">Whether it is neither persistent nor a parent, so that a stop message waits behind its work.</param>
+/// <param name="StopsInOrder">
+/// Whether it is neither persistent nor a parent, so that a stop message waits behind its work.
+/// </param>
 /// <param name="MayBeTimer">Whether it has timers, and its latest message had no sender, like theirs.</param>
 internal readonly record struct ActorLoad(
     int Turns, bool IsRunning = false, int Queued = 0, int Kept = 0, bool HasOwnWork = false, bool IsOwn = false,
@@ -48,7 +50,9 @@ internal readonly record struct StashedMessage(object? Message, object? Sender)
 /// <summary>What entities or singletons have left to do, together with their descendants.</summary>
 /// <param name="Backlog">How many messages wait.</param>
 /// <param name="HandlerSince">When the oldest running handler of a request was first seen; null: none runs.</param>
-/// <param name="RequestsSince">Since when an actor has been at a request that a stop message would overtake; the earliest.</param>
+/// <param name="RequestsSince">
+/// Since when an actor has been at a request that a stop message would overtake; the earliest.
+/// </param>
 /// <param name="IsBusy">Whether there is any work, also that of timers and loops.</param>
 internal readonly record struct TreeWork(int Backlog, long? HandlerSince, long? RequestsSince, bool IsBusy)
 {
@@ -60,8 +64,8 @@ internal readonly record struct TreeWork(int Backlog, long? HandlerSince, long? 
 }
 
 /// <summary>
-/// Looks at actors and their descendants. An actor that hasn't begun a message for <see cref="HandOffLimits.Close"/> is stuck, for
-/// example in a long poll, and its work no longer counts. Pure, and thread-safe. Nanoseconds.
+/// Looks at actors and their descendants. An actor that hasn't begun a message for <see cref="HandOffLimits.Close"/> is stuck,
+/// for example in a long poll, and its work no longer counts. Pure, and thread-safe. Nanoseconds.
 /// </summary>
 /// <param name="childrenOf">The children of an actor.</param>
 /// <param name="loadOf">Looks at an actor, which may be running on another thread.</param>

@@ -1,8 +1,8 @@
 namespace ActorUdp.Protocol;
 
 /// <summary>
-/// Estimates how long actors need for the messages that wait now. Each actor has the pace that it has shown since it last had none.
-/// An actor that has taken no message since then needs nothing, because more time may not help it. Pure. Nanoseconds.
+/// Estimates how long actors need for the messages that wait now. Each actor has the pace that it has shown since it last had
+/// none. An actor that has taken no message since then needs nothing, because more time may not help it. Pure. Nanoseconds.
 /// </summary>
 /// <param name="trees">Looks at the actors.</param>
 internal sealed class BacklogPace<TActor>(ActorTrees<TActor> trees)

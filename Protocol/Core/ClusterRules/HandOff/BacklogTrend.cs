@@ -93,7 +93,8 @@ internal sealed class BacklogTrend<TActor>(long beganAt)
     /// <summary>The waiting messages of one actor in the current period.</summary>
     private sealed class Progress(ActorLoad first, int atStart)
     {
-        // Steady traffic varies a little. So a backlog only falls clearly if it loses one for so many messages that the actor takes.
+        // Steady traffic varies a little. So a backlog only falls clearly if it loses one for so many messages that the actor
+        // takes.
         private const int TakenForEachGain = 8;
 
         private ActorLoad _last = first;
@@ -101,7 +102,9 @@ internal sealed class BacklogTrend<TActor>(long beganAt)
         private int _peak;
         private int _taken;
 
-        /// <summary>Whether it has taken as many messages as have ever waited. Those that wait now have arrived meanwhile.</summary>
+        /// <summary>
+        /// Whether it has taken as many messages as have ever waited. Those that wait now have arrived meanwhile.
+        /// </summary>
         public bool HasTurnedOver => _taken >= _peak;
 
         /// <summary>Whether it is working a backlog off.</summary>

@@ -1,6 +1,8 @@
 namespace ActorUdp.Protocol;
 
-/// <summary>One long wait of a <see cref="Leave{TActor}"/>: the node serves on while actors process their backlogs. Pure. Nanoseconds.</summary>
+/// <summary>
+/// One long wait of a <see cref="Leave{TActor}"/>: the node serves on while actors process their backlogs. Pure. Nanoseconds.
+/// </summary>
 internal sealed class BacklogWait<TActor>(Backlogs<TActor> backlogs, LeaveBudget budget)
     where TActor : notnull
 {

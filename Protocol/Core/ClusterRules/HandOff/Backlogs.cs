@@ -49,8 +49,8 @@ internal sealed class Backlogs<TActor>(ActorTrees<TActor> trees, Func<IEnumerabl
     }
 
     /// <summary>
-    /// Whether the drain would only find out that actors are stuck: some haven't moved since the first look, and no other work has
-    /// lasted. Call <see cref="AreWorkedOff"/> first.
+    /// Whether the drain would only find out that actors are stuck: some haven't moved since the first look, and no other work
+    /// has lasted. Call <see cref="AreWorkedOff"/> first.
     /// </summary>
     public bool AwaitsOnlyStuckActors(long now)
     {

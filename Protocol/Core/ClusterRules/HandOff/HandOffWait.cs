@@ -30,7 +30,9 @@ internal static class HandOffLimits
     /// <summary>How long a moving actor gets without the long waits, in nanoseconds.</summary>
     public const long Brief = MonotonicNanos.PerSecond / 2;
 
-    /// <summary>How long a shard drains with them, in nanoseconds. With the move, that fits into the usual 5 s of a request.</summary>
+    /// <summary>
+    /// How long a shard drains with them, in nanoseconds. With the move, that fits into the usual 5 s of a request.
+    /// </summary>
     public const long Close = 3 * MonotonicNanos.PerSecond;
 
     /// <summary>The same for singletons, whose move takes longer.</summary>

@@ -46,7 +46,9 @@ internal enum RemovalNews
     Seen,
 }
 
-/// <summary>What a <see cref="Leave{TActor}"/> sees of its node, and does with it. A successor is a staying node with the role.</summary>
+/// <summary>
+/// What a <see cref="Leave{TActor}"/> sees of its node, and does with it. A successor is a staying node with the role.
+/// </summary>
 internal interface ILeavingNode<TActor>
 {
     /// <summary>Whether its actors have several roles, and members have yet to say whether they stay.</summary>

@@ -4,8 +4,8 @@ namespace ActorUdp.Protocol;
 
 /// <summary>
 /// Decides what a leaving node waits for. It takes the <see cref="LeaveStep"/>s in their order, and <see cref="RuleOf"/> says
-/// what ends each of them. A phase of Akka's shutdown calls <see cref="Begin"/>, and then <see cref="Poll"/> until that returns true.
-/// Pure. One thread at a time may call these two, and any thread the others. Nanoseconds.
+/// what ends each of them. A phase of Akka's shutdown calls <see cref="Begin"/>, and then <see cref="Poll"/> until that returns
+/// true. Pure. One thread at a time may call these two, and any thread the others. Nanoseconds.
 /// </summary>
 /// <param name="node">The node.</param>
 /// <param name="member">Its membership.</param>
@@ -68,7 +68,9 @@ internal sealed partial class Leave<TActor>(
     // Since the step began, or last made progress.
     private long Waited => _now - _progressAt;
 
-    /// <summary>Whether Akka alone would have stopped a region by now, and others may be waiting for that, or no wait helps.</summary>
+    /// <summary>
+    /// Whether Akka alone would have stopped a region by now, and others may be waiting for that, or no wait helps.
+    /// </summary>
     /// <param name="ignoredFor">For how long none of its shards has moved, although no coordinator is being handed over.</param>
     /// <param name="now">The current time.</param>
     public bool IsOverdue(long ignoredFor, long now)

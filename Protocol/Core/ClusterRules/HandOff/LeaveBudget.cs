@@ -47,7 +47,9 @@ internal sealed class LeaveBudget(long total, bool isGuess = false)
     public bool IsUsedUp(long now) => _hasCutBacklog || WorkTime(now) <= 0;
 
     /// <summary>How long the shards may still get, if singletons need their time afterwards. Those work on meanwhile.</summary>
-    /// <param name="needed">The time for the messages that wait at the singletons. They get it on top, up to half of all time.</param>
+    /// <param name="needed">
+    /// The time for the messages that wait at the singletons. They get it on top, up to half of all time.
+    /// </param>
     /// <param name="now">The current time.</param>
     public long WorkTimeBeforeSingletons(long needed, long now)
     {

@@ -18,7 +18,9 @@ internal enum LeaveStep
     /// <summary>Until each entity with a successor has got its stop message. All regions still run.</summary>
     MoveShards,
 
-    /// <summary>Actors without a successor have run so far. They finish together, while they can still send to each other.</summary>
+    /// <summary>
+    /// Actors without a successor have run so far. They finish together, while they can still send to each other.
+    /// </summary>
     AwaitLastBacklogs,
     DrainLast,
     MoveLastShards,
@@ -48,7 +50,9 @@ internal enum LeaveStep
     /// <summary>This node's proxies find the singletons that are being handed over.</summary>
     AwaitProxies,
 
-    /// <summary>If proxies have held for the whole leave: the other actors keep the time that Akka's slower gossip would have taken.</summary>
+    /// <summary>
+    /// If proxies have held for the whole leave: the other actors keep the time that Akka's slower gossip would have taken.
+    /// </summary>
     Pad,
     AkkaExits,
 

@@ -33,7 +33,9 @@ internal sealed class ProxyHold
     /// <summary>Whether <see cref="Update"/> must be called again soon.</summary>
     public bool IsActive => _since is not null;
 
-    /// <summary>The home has made a step towards its exit. The next one begins at a time, when its singletons have finished.</summary>
+    /// <summary>
+    /// The home has made a step towards its exit. The next one begins at a time, when its singletons have finished.
+    /// </summary>
     public void OnStep(MonotonicNanos next) => _since = next.Value;
 
     /// <param name="home">What the proxy knows.</param>

@@ -72,7 +72,8 @@ internal sealed class HeldMemory(long limit)
 /// <param name="longest">For how long messages may wait for one home.</param>
 /// <param name="most">How many messages may wait in all.</param>
 /// <param name="memory">Limits their size.</param>
-internal sealed class SilentHomes<TMessage, THome>(IHoldingActor<TMessage, THome> actor, long longest, int most, HeldMemory memory)
+internal sealed class SilentHomes<TMessage, THome>(
+    IHoldingActor<TMessage, THome> actor, long longest, int most, HeldMemory memory)
     where THome : class
 {
     // A closed port refuses a question, so it is repeated.
@@ -107,8 +108,8 @@ internal sealed class SilentHomes<TMessage, THome>(IHoldingActor<TMessage, THome
     }
 
     /// <summary>
-    /// The actor is about to put a message into its own buffer. Returns whether it waits behind earlier ones of its shard instead.
-    /// It has the size 0, because Akka alone would keep it, too.
+    /// The actor is about to put a message into its own buffer. Returns whether it waits behind earlier ones of its shard
+    /// instead. It has the size 0, because Akka alone would keep it, too.
     /// </summary>
     public bool TryAppend(string shard, TMessage message, long now)
     {

@@ -36,7 +36,8 @@ internal sealed class SeedRule(bool hasTcp, bool usesTls, long silenceLimit)
     /// </summary>
     /// <param name="timeout">Akka's <c>seed-node-timeout</c>.</param>
     /// <param name="interval">The time between two rounds on a node that isn't busy.</param>
-    public bool OwesRound(long timeout, long interval) => !_hasAnswered && ++_rounds * interval < (_isTried ? timeout : silenceLimit);
+    public bool OwesRound(long timeout, long interval) =>
+        !_hasAnswered && ++_rounds * interval < (_isTried ? timeout : silenceLimit);
 
     /// <summary>The check of the TCP port begins, or an answer has made it unnecessary.</summary>
     public void OnTried() => (_rounds, _isTried) = (_isTried ? _rounds : 0, true);

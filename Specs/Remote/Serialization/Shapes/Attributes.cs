@@ -91,7 +91,8 @@ public sealed record Snake(string? FirstName, int SomeNumber, [property: JsonPro
 [TypeConverter(typeof(GuidConverter))]
 public sealed record Converted(string? Text);
 
-public sealed record Parameters([JsonProperty("b")] string? A, [JsonProperty(Required = Required.AllowNull)] string? B, [property: JsonProperty("d")] int C);
+public sealed record Parameters(
+    [JsonProperty("b")] string? A, [JsonProperty(Required = Required.AllowNull)] string? B, [property: JsonProperty("d")] int C);
 
 public sealed class Conditional
 {

@@ -56,7 +56,8 @@ public struct Plain
 }
 
 public sealed record Retries(
-    Retry One, Retry? Maybe, List<Retry>? Many, Retry[]? Array, Dictionary<string, Retry>? Table, object? Any, Window Window, Window? Last, Started Started);
+    Retry One, Retry? Maybe, List<Retry>? Many, Retry[]? Array, Dictionary<string, Retry>? Table,
+    object? Any, Window Window, Window? Last, Started Started);
 
 public sealed class RetryHolder
 {
@@ -75,7 +76,8 @@ public sealed class RetryHolder
     public Seeded? Seeded { get; set; }
 }
 
-public sealed record PlainStructs(Plain Plain, Plain? Maybe, Section Range, List<Section>? Ranges, (int, string?) Pair, Money? Money);
+public sealed record PlainStructs(
+    Plain Plain, Plain? Maybe, Section Range, List<Section>? Ranges, (int, string?) Pair, Money? Money);
 
 // Initial values.
 public sealed class Initial
@@ -103,7 +105,8 @@ public sealed class Initial
     public Dictionary<string, int>? Table { get; set; } = new() { ["initial"] = 1 };
 }
 
-public sealed record InitialRecord(string Id, int Count = 5, string? Text = "default", double? Ratio = 0.5, Color Color = Color.Green)
+public sealed record InitialRecord(
+    string Id, int Count = 5, string? Text = "default", double? Ratio = 0.5, Color Color = Color.Green)
 {
     public bool Enabled { get; init; } = true;
 

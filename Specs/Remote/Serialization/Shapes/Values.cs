@@ -45,7 +45,9 @@ public enum Long : long
 // Values.
 public sealed record MoreEnums(Middle A, Port? B, List<Middle>? C, Port[]? D, object? E, Port F);
 
-public sealed record Enums(Rights Rights, Tiny Tiny, Wide Wide, Long Long, Rights? Maybe, List<Tiny>? List, Dictionary<Color, int>? Table, object? Any, Wide? MaybeWide, Long? MaybeLong);
+public sealed record Enums(
+    Rights Rights, Tiny Tiny, Wide Wide, Long Long, Rights? Maybe, List<Tiny>? List,
+    Dictionary<Color, int>? Table, object? Any, Wide? MaybeWide, Long? MaybeLong);
 
 public sealed class Values
 {
@@ -80,24 +82,32 @@ public sealed class Values
     public object? Any { get; set; }
 }
 
-public sealed record Numbers(sbyte? A, byte? B, short? C, ushort? D, uint? E, ulong? F, float? G, double? H, decimal? I, int? J, bool? K);
+public sealed record Numbers(
+    sbyte? A, byte? B, short? C, ushort? D, uint? E, ulong? F, float? G, double? H, decimal? I, int? J, bool? K);
 
-public sealed record Dates(DateTime A, DateTime? B, DateTimeOffset C, DateTimeOffset? D, object? E, List<DateTime>? F, Dictionary<DateTime, int>? G);
+public sealed record Dates(
+    DateTime A, DateTime? B, DateTimeOffset C, DateTimeOffset? D, object? E, List<DateTime>? F, Dictionary<DateTime, int>? G);
 
 // Collections.
 public sealed record Keys(
-    Dictionary<int, string?>? Ints, Dictionary<long, int>? Longs, Dictionary<Guid, int>? Guids, Dictionary<Color, int>? Colors, Dictionary<bool, int>? Bools,
-    Dictionary<double, int>? Doubles, Dictionary<char, int>? Chars, Dictionary<(int, int), int>? Pairs, Dictionary<string, Dictionary<string, int>>? Nested);
+    Dictionary<int, string?>? Ints, Dictionary<long, int>? Longs, Dictionary<Guid, int>? Guids,
+    Dictionary<Color, int>? Colors, Dictionary<bool, int>? Bools,
+    Dictionary<double, int>? Doubles, Dictionary<char, int>? Chars,
+    Dictionary<(int, int), int>? Pairs, Dictionary<string, Dictionary<string, int>>? Nested);
 
 public sealed record Sets(
-    HashSet<int>? A, SortedSet<string>? B, ISet<int>? C, IReadOnlySet<int>? D, ImmutableHashSet<Color>? E, ImmutableSortedSet<int>? F, HashSet<Line>? G);
+    HashSet<int>? A, SortedSet<string>? B, ISet<int>? C, IReadOnlySet<int>? D,
+    ImmutableHashSet<Color>? E, ImmutableSortedSet<int>? F, HashSet<Line>? G);
 
 public sealed record ReadOnlys(
-    IReadOnlyList<int>? A, IReadOnlyCollection<string?>? B, IReadOnlyDictionary<string, int>? C, ReadOnlyCollection<int>? D, ImmutableArray<int> E,
-    ImmutableArray<int>? F, ImmutableDictionary<int, string?>? G, ImmutableStack<int>? H, ImmutableQueue<int>? I, ReadOnlyDictionary<string, int>? J);
+    IReadOnlyList<int>? A, IReadOnlyCollection<string?>? B,
+    IReadOnlyDictionary<string, int>? C, ReadOnlyCollection<int>? D, ImmutableArray<int> E,
+    ImmutableArray<int>? F, ImmutableDictionary<int, string?>? G, ImmutableStack<int>? H,
+    ImmutableQueue<int>? I, ReadOnlyDictionary<string, int>? J);
 
 public sealed record Lists(
-    Queue<int>? A, Stack<int>? B, LinkedList<int>? C, ICollection<int>? D, IList<object?>? E, IEnumerable<object?>? F, System.Collections.IEnumerable? G,
+    Queue<int>? A, Stack<int>? B, LinkedList<int>? C, ICollection<int>? D,
+    IList<object?>? E, IEnumerable<object?>? F, System.Collections.IEnumerable? G,
     System.Collections.ArrayList? H, List<List<int>?>? I, int[][]? J, int[,]? K, int[][,]? L, ArraySegment<int> M, List<int?>? N);
 
 public sealed class MyList : List<Line?>;
@@ -106,4 +116,6 @@ public sealed class MyTable : Dictionary<string, Line?>;
 
 public sealed record Mine(MyList? List, MyTable? Table, object? Any, IList<Line?>? Interface);
 
-public sealed record Wrapped(object? A, IShape? B, Shapeless? C, Person? D, object[]? E, List<object?>? F, IComparable? G, ValueType? H, Enum? I, Array? J);
+public sealed record Wrapped(
+    object? A, IShape? B, Shapeless? C, Person? D, object[]? E, List<object?>? F,
+    IComparable? G, ValueType? H, Enum? I, Array? J);

@@ -25,7 +25,11 @@ internal sealed class TellingActor : ReceiveActor
     {
         _targets = targets;
         _sampleEvery = options.SampleEvery;
-        _run = new(options.MaximumUncounted, options.Grant, targets.Length, Math.Clamp(BytesBetweenLooks / options.Size, 1, MaximumBetweenLooks));
+        _run = new(
+            options.MaximumUncounted,
+            options.Grant,
+            targets.Length,
+            Math.Clamp(BytesBetweenLooks / options.Size, 1, MaximumBetweenLooks));
         _messages = [.. Enumerable.Range(0, entities).Select(entity => create(OrderNumber.Of(entity)))];
         _last = create(OrderNumber.Of(0, isLast: true));
         Receive<OneWayRun.Start>(start =>

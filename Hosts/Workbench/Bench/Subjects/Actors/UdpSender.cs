@@ -125,7 +125,8 @@ internal sealed class UdpSender : PingingEnd
     {
         ReadOnlyMemory<byte>[] batch = Options.InBatches ? [.. Enumerable.Repeat(message, SendsBetweenLooks)] : [];
         long sent = 0;
-        for (var started = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(started) < time && !cancellationToken.IsCancellationRequested;)
+        for (var started = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(started) < time
+            && !cancellationToken.IsCancellationRequested;)
         {
             if (Options.InBatches)
             {

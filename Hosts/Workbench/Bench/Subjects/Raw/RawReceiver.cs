@@ -61,9 +61,14 @@ internal sealed class RawReceiver : IReceivingEnd
         {
             // If messages follow a marker, it is a repeated one of an earlier run.
             if (length > 0)
-                Arrivals.AddShared(isLast: true, isPacked ? RawLayout.Count(_buffer.AsSpan(0, length)) : (bytes += length) / size);
+            {
+                Arrivals.AddShared(
+                    isLast: true, isPacked ? RawLayout.Count(_buffer.AsSpan(0, length)) : (bytes += length) / size);
+            }
             else if (_socket.Available == 0)
+            {
                 Volatile.Read(ref _marked).TrySetResult();
+            }
         }
     }
 }

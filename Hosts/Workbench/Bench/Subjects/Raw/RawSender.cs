@@ -34,7 +34,8 @@ internal sealed class RawSender : PingingEnd
         // Large messages are not copied.
         var bytes = layout.PerDatagram > 0 ? new byte[layout.BatchLength] : message;
         (var batch, var sent) = (layout.BatchLength, 0L);
-        for (var started = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(started) < time && !cancellationToken.IsCancellationRequested;)
+        for (var started = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(started) < time
+            && !cancellationToken.IsCancellationRequested;)
         {
             sent += layout.PerDatagram > 0 ? layout.Fill(bytes, message) : 1;
             for (var at = 0; at < bytes.Length; at += batch)
