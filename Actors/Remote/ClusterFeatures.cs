@@ -40,7 +40,9 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
 
     public long HeldMessages => _holding?.HeldMessages ?? 0;
 
-    /// <summary>Why seed nodes that run haven't answered. Null if that isn't known, or if this node has joined a cluster.</summary>
+    /// <summary>
+    /// Why seed nodes that run haven't answered. Null if that isn't known, or if this node has joined a cluster.
+    /// </summary>
     public string? JoinProblem => Members is [] ? _seeds?.Problem : null;
 
     /// <inheritdoc cref="OwnMembership.FindProblem"/>
@@ -101,7 +103,7 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
         if (!settings.ClusterFeatures)
             return Features.None;
         if (node.Local.Checks.Works(JoinInternals.Feature(), "A first seed node that is refused starts a second cluster."))
-            _seeds = new SeedCheck(node.Local, node.Ports, IsConnectedPlain);
+            _seeds = new SeedCheck(node.Local, node.Ports, IsConnectedOverAkkaRemote);
 
         // The check of the hand-off loads the package of sharding anyway. Without it, the first region causes these checks.
         if (settings.LosslessHandOff)
@@ -128,14 +130,16 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
         var cluster = _cluster = Cluster.Get(node.Local.System);
         _membership = new(node.Local, cluster);
         var isOn = node.Local.Settings.ClusterFeatures;
-        node.Liveness.Start(isOn ? new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true) : null);
+        node.Liveness.Start(
+            isOn ? new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true) : null);
         var failed = _failed = new(node.Local, cluster, HasEnded) { UsesShardsOrSingletons = () => _usesShardsOrSingletons };
         var members = AkkaProps.Create(
             () => new ClusterPeers(node.Local.Log, node.Peers, node.Quarantines, node.TestLinks, failed));
         _members = node.Local.System.SystemActorOf(OrdinaryDispatcher.For(members), "actor-udp-cluster");
         if (_handOff is not null)
         {
-            node.Local.System.SystemActorOf(OrdinaryDispatcher.For(AkkaProps.Create<NodeFilter.Actor>()), LeaveQuestions.Recipient);
+            node.Local.System.SystemActorOf(
+                OrdinaryDispatcher.For(AkkaProps.Create<NodeFilter.Actor>()), LeaveQuestions.Recipient);
             if (GracePeriodNote.For(node.Local.Settings) is { } note)
                 node.Local.Log.Info(note);
         }
@@ -161,7 +165,7 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
         if (FailoverInternals.IsRegion(props) && node.Local.Settings.ClusterFeatures)
             CoordinatorCheck.OnRegionCreated(node.Local, actor, props);
         if (_failover is not null && FailoverInternals.IsHost(props))
-            _failover.Tell(new FastFailover.HostStarted(actor, props), ActorRefs.NoSender);
+            _failover.Tell(new FastFailover.HomeStarted(actor, props), ActorRefs.NoSender);
     }
 
     /// <summary>Waits for a task during a shutdown, as long as the hand-off's budget allows.</summary>
@@ -199,8 +203,8 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
 
     private bool HasEnded(Address member) => node.Statuses.StateOf(member, isUnreachable: true) == RemotePeerState.Ended;
 
-    private bool IsConnectedPlain(Address other) =>
-        node.Passive.IsOpen(other) || node.Peers.Find(other) is { Snapshot.IsPlain: true };
+    private bool IsConnectedOverAkkaRemote(Address other) =>
+        node.Passive.IsOpen(other) || node.Peers.Find(other) is { Snapshot.UsesAkkaRemote: true };
 
     private sealed record KnownMembers(ClusterEvent.CurrentClusterState? State, IReadOnlyList<MemberFacts> Members);
 }

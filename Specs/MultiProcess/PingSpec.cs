@@ -13,7 +13,8 @@ public sealed class PingSpec
     [Fact]
     public async Task An_application_answers_pings()
     {
-        using var system = ActorSystem.Create("application", "akka.stdout-loglevel = OFF, akka.loggers = [], actor-udp.hostname = 127.0.0.1");
+        using var system = ActorSystem.Create(
+            "application", "akka.stdout-loglevel = OFF, akka.loggers = [], actor-udp.hostname = 127.0.0.1");
         var address = await UdpTransport.Get(system).Bound;
 
         await using var ping = CommandProcess.Run("ping", address.HostAndPort, "--count", "1");
@@ -72,10 +73,10 @@ public sealed class PingSpec
 
     private sealed class SmallDatagrams(IDatagramSocket inner) : FaultySocket(inner)
     {
-        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+        public override SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
         {
-            sent = train.Length;
-            return segment > 1_000 ? SocketError.Success : base.SendTrain(train, segment, to, out sent);
+            sent = batch.Length;
+            return segment > 1_000 ? SocketError.Success : base.SendBatch(batch, segment, to, out sent);
         }
     }
 }

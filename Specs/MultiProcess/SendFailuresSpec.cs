@@ -48,7 +48,8 @@ public sealed class SendFailuresSpec
     public async Task To_another_cluster(bool isUnix)
     {
         using var folder = new TempFolder();
-        (var node, var address) = await CommandProcess.Node("--print", "--cluster-id", "red", "--listen", Address(folder, isUnix));
+        (var node, var address) = await CommandProcess.Node(
+            "--print", "--cluster-id", "red", "--listen", Address(folder, isUnix));
         await using var _ = node;
         await using var send = await Lines(address, "hello\n", "--cluster-id", "blue");
 
@@ -103,7 +104,7 @@ public sealed class SendFailuresSpec
         await using var send = CommandProcess.Run("send", address, file);
         await using (node)
         {
-            await begun.Task.WaitAsync(CommandProcess.Patience);
+            await begun.Task.WaitAsync(CommandProcess.TimeLimit);
             node.Kill();
         }
         (var again, var _) = await CommandProcess.Node("--out", received, "--listen", address);
@@ -135,7 +136,7 @@ public sealed class SendFailuresSpec
         await using var end = node;
         await using (var first = CommandProcess.Run("send", address, file, "--config", slow))
         {
-            await middle.Task.WaitAsync(CommandProcess.Patience);
+            await middle.Task.WaitAsync(CommandProcess.TimeLimit);
             watcher.EnableRaisingEvents = false;
             Assert.NotEqual(0, (await first.Stop()).ExitCode);
         }

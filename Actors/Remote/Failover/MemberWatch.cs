@@ -16,7 +16,8 @@ namespace ActorUdp.Remote.Failover;
 /// <param name="self">This node.</param>
 /// <param name="member">The member.</param>
 /// <param name="owner">The actor.</param>
-internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, UniqueAddress member, IActorRef owner) : IDisposable
+internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, UniqueAddress member, IActorRef owner)
+    : IDisposable
 {
     // The time between two attempts to open the connection. The first requests follow sooner: a new member ignores them until it
     // knows the cluster, and can't be proven to have ended until then.
@@ -25,7 +26,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
     private const long NewFor = 2 * MonotonicNanos.PerSecond;
 
     // A member that starts, or that a firewall blocks for a moment, causes no line in the log.
-    private const long Patience = 10 * MonotonicNanos.PerSecond;
+    private const long LogDelay = 10 * MonotonicNanos.PerSecond;
 
     // The actor appears shortly after the node's ports.
     private const int EmptyAnswersNeeded = 4;
@@ -50,7 +51,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
     public Suspicion<UniqueAddress>? Suspicion { get; private set; }
 
     /// <summary>What this node has asked and done because of the suspicion; null if there is none.</summary>
-    public Ballot? Ballot { get; private set; }
+    public VoteRound? Round { get; private set; }
 
     public bool IsOpen { get; private set; }
 
@@ -120,7 +121,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
     /// <summary>Begins a suspicion unless there is one.</summary>
     public Suspicion<UniqueAddress> Suspect(MonotonicNanos now)
     {
-        Ballot ??= new();
+        Round ??= new();
         return Suspicion ??= new(
             self, member, now, Math.Min(MonotonicNanos.ToNanos(Link?.Connection.Stats.Rtt ?? default), MonotonicNanos.PerSecond));
     }
@@ -142,7 +143,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
                 suspicion.OnUdpRefused(link.PortClosedAt);
         }
         if (suspicion.IsOver(now))
-            (Suspicion, Ballot) = (null, null);
+            (Suspicion, Round) = (null, null);
         if (Suspicion?.NeedsConfirmation != true)
             EndProbe();
     }
@@ -186,7 +187,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
     private void Attempt(MonotonicNanos now)
     {
         var known = Known;
-        if (known is { IsPlain: true })
+        if (known is { UsesAkkaRemote: true })
         {
             OnIdentified(hasFeature: false);
         }
@@ -204,7 +205,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
         else
         {
             _failingSince = Math.Min(_failingSince, now.Value);
-            if (now.Value - _failingSince >= Patience)
+            if (now.Value - _failingSince >= LogDelay)
                 Report(_target is var (_, tcp, _) ? $"its fast-failover-port {tcp} can't be reached" : "it offers no TCP port");
             if (known.EndPoint is not { } dialed)
                 return;
@@ -229,11 +230,12 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
         var (_, tcp, ticket) = _target!.Value;
         var suspicion = Suspicion;
         IDisposable? opened = null;
-        _connection = opened = Core.Services.Environment.Network.IdleConnections.Open(tcp, ticket, member.Uid, state => Post(now =>
-        {
-            if (ReferenceEquals(_connection, opened))
-                OnConnection(state, suspicion, now);
-        }));
+        _connection = opened = Core.Services.Environment.Network.IdleConnections.Open(
+            tcp, ticket, member.Uid, state => Post(now =>
+            {
+                if (ReferenceEquals(_connection, opened))
+                    OnConnection(state, suspicion, now);
+            }));
     }
 
     /// <param name="state">What has happened.</param>
@@ -271,7 +273,7 @@ internal sealed class MemberWatch(FailoverContext context, UniqueAddress self, U
             case IdleState.Closed:
                 // A contradiction is about an earlier time.
                 if (Suspicion is { IsContradicted: true })
-                    (Suspicion, Ballot) = (null, null);
+                    (Suspicion, Round) = (null, null);
                 Suspect(now).OnClosed(now);
                 Confirm();
                 break;

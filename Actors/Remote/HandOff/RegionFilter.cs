@@ -6,7 +6,8 @@ namespace ActorUdp.Remote.HandOff;
 
 /// <summary>Connects a shard region or proxy with its <see cref="RegionHandOff{TMessage, TRegion}"/>.</summary>
 internal sealed class RegionFilter(
-    Filters filters, IActorRef region, Relay relay, Leave<IActorRef> leave, Membership members, Neighbours neighbours, RemotePeers peers,
+    Filters filters, IActorRef region, Relay relay, Leave<IActorRef> leave,
+    Membership members, Neighbours neighbours, RemotePeers peers,
     LossReports reports) : MailboxFilter(filters, region), IShardRegion<Envelope, IActorRef>
 {
     // The part of Akka's times that a region may use up.
@@ -33,7 +34,7 @@ internal sealed class RegionFilter(
     public IEnumerable<ShardFilter> ShardFilters => ShardActors.Select(Of).OfType<ShardFilter>();
 
     /// <summary>The shards whose entities haven't got their stop message. Any thread.</summary>
-    public IEnumerable<ShardFilter> Unmoved => ShardFilters.Where(shard => shard is { IsStopping: false, IsAside: false });
+    public IEnumerable<ShardFilter> Unmoved => ShardFilters.Where(shard => shard is { IsStopping: false, IsBypassed: false });
 
     /// <summary>Whether all entities have got their stop message, and no shard will follow. Any thread.</summary>
     public bool HasMovedShards => _hasEnded || (_isLeaveKnown && !Unmoved.Any());
@@ -116,7 +117,7 @@ internal sealed class RegionFilter(
     {
         // A local region already has the messages. One without the feature drops them, and for longer if this one waits.
         // A node that hasn't answered yet must be asked, because the messages to it still wait here.
-        if (peers.Find(home.Path.Address)?.Snapshot is not { IsPlain: false } node
+        if (peers.Find(home.Path.Address)?.Snapshot is not { UsesAkkaRemote: false } node
             || (node.IsConnected && node.Incarnation?.Features.HasFlag(Features.HandOff) == false))
         {
             return false;
@@ -241,7 +242,7 @@ internal sealed class RegionFilter(
     }
 
     // The application's extractor must not get the answers to this filter's questions.
-    protected override bool PassesAside(in Envelope envelope) =>
+    protected override bool PassesWhenBypassed(in Envelope envelope) =>
         envelope.Message is not ShardEnded
         && Fence.NumberOf(envelope.Message) is null
         && HandOffInternals.KindOf(envelope.Message.GetType()) != ShardingMessage.CurrentRegions;

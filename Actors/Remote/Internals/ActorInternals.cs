@@ -73,17 +73,17 @@ internal static class ActorInternals
 
     /// <summary>Whether <see cref="DropMessages"/> would find anything, or the actor was interrupted.</summary>
     public static bool MayHaveLeft(ActorCell stopped, ActorBase instance) =>
-        stopped.HasMessages || WritesOf(instance) > 0 || IsInterrupted(stopped, familyEnds: true);
+        stopped.HasMessages || WritesOf(instance) > 0 || IsInterrupted(stopped, treeEnds: true);
 
     /// <summary>Whether the end of its parent has stopped an actor while it awaited in the handler of a request.</summary>
     /// <param name="stopped">The actor.</param>
-    /// <param name="familyEnds">
-    /// Whether its entity or singleton is being stopped. Then it is enough that the parent stops children. Akka does that before it
-    /// marks the parent as terminating, and so does an actor that waits for its children before it ends.
+    /// <param name="treeEnds">
+    /// Whether its entity or singleton is being stopped. Then it is enough that the parent stops children. Akka does that before
+    /// it marks the parent as terminating, and so does an actor that waits for its children before it ends.
     /// </param>
-    public static bool IsInterrupted(ActorCell stopped, bool familyEnds) => StatusOf(stopped.Mailbox!) >= Suspended
+    public static bool IsInterrupted(ActorCell stopped, bool treeEnds) => StatusOf(stopped.Mailbox!) >= Suspended
         && stopped.Parent is ActorRefWithCell { Underlying.ChildrenContainer: TerminatingChildrenContainer siblings }
-        && (familyEnds || siblings.IsTerminating)
+        && (treeEnds || siblings.IsTerminating)
         && stopped.TaskScheduler.CurrentMessage is not null
         && !stopped.Self.Equals(stopped.Sender);
 
@@ -103,14 +103,14 @@ internal static class ActorInternals
     }
 
     /// <summary>The messages in an actor's mailbox; none if that is of another kind than Akka's default.</summary>
-    public static IEnumerable<Envelope> MailOf(ActorCell cell) => PlainQueueOf(cell.Mailbox?.MessageQueue) ?? [];
+    public static IEnumerable<Envelope> MailOf(ActorCell cell) => InnerQueueOf(cell.Mailbox?.MessageQueue) ?? [];
 
     /// <summary>The messages in each of an actor's stashes. Use them on its thread.</summary>
     public static IEnumerable<LinkedList<Envelope>> StashedBy(ActorCell cell) =>
         StashesOf(ActorOf(cell)).Distinct().Select(stash => MessagesOf(stash));
 
     /// <summary>Begins to watch entities or singletons that move.</summary>
-    public static Families<IActorRef> Watch() => new(ChildrenOf, actor => LoadOf(actor));
+    public static ActorTrees<IActorRef> Watch() => new(ChildrenOf, actor => LoadOf(actor));
 
     /// <param name="actor">The actor.</param>
     /// <param name="skipsIdle">Whether to ignore the stash and the timers of an actor that has no other work.</param>
@@ -152,7 +152,7 @@ internal static class ActorInternals
             return new(turns, IsWrapper: isWrapper);
         return new(turns, runs, queued, stashed + writes, hasOwnWork, isOwn, isWrapper, isRecovering)
         {
-            IsPlain = !CanBeOvertaken(actor),
+            StopsInOrder = !CanBeOvertaken(actor),
             MayBeTimer = MayBeTimer(cell, instance),
             FirstStashed = stashed > 0 ? FirstStashed(instance) : null,
         };
@@ -170,7 +170,8 @@ internal static class ActorInternals
         && _assemblies.GetOrAdd(
             type.Assembly, static assembly => assembly.GetCustomAttribute<AssemblyCompanyAttribute>()?.Company == Company);
 
-    public static bool IsPersistent(Type actor) => Array.Exists(FieldsOf(actor), field => field.FieldType.IsAssignableTo(typeof(ICollection)));
+    public static bool IsPersistent(Type actor) =>
+        Array.Exists(FieldsOf(actor), field => field.FieldType.IsAssignableTo(typeof(ICollection)));
 
     /// <summary>Whether a type of message is neither Akka's nor ActorUdp's.</summary>
     public static bool IsOfApplication(Type type) =>
@@ -178,7 +179,8 @@ internal static class ActorInternals
 
     /// <summary>The fields of a type with stashes, or with the handlers that wait until their events are stored.</summary>
     public static IEnumerable<FieldInfo> KeepingFieldsOf(Type? type) => AllFieldsOf(type)
-        .Where(field => field.FieldType.IsAssignableTo(typeof(IStash)) || (field.Name == Handlers && IsOfAkka(field.DeclaringType!)));
+        .Where(field =>
+            field.FieldType.IsAssignableTo(typeof(IStash)) || (field.Name == Handlers && IsOfAkka(field.DeclaringType!)));
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Actor")]
     public static extern ActorBase? ActorOf(ActorCell cell);
@@ -192,7 +194,8 @@ internal static class ActorInternals
             .Any(field => field.FieldType.IsAssignableTo(type)),
         AkkaEntry.Persistence);
 
-    private static bool IsPersistent(IActorRef actor) => actor is ActorRefWithCell { Underlying.Props.Type: var type } && IsPersistent(type);
+    private static bool IsPersistent(IActorRef actor) =>
+        actor is ActorRefWithCell { Underlying.Props.Type: var type } && IsPersistent(type);
 
     /// <summary>The oldest message in an actor's stash. That of the application comes before that of Akka.Persistence.</summary>
     /// <param name="owner">An actor, or the stash of a persistent actor, which wraps those two.</param>
@@ -216,7 +219,8 @@ internal static class ActorInternals
         if (messages.First is not { } node)
             return null;
 
-        // UnstashAll gives a message a new place. But if one object is sent again and again, only its place tells it from the next.
+        // UnstashAll gives a message a new place. But if one object is sent again and again, only its place tells it from the
+        // next.
         var first = new StashedMessage(node.Value.Message, node.Value.Sender);
         var last = messages.Last?.Value;
         return first == new StashedMessage(last?.Message, last?.Sender) ? new(node, Sender: null) : first;
@@ -246,13 +250,13 @@ internal static class ActorInternals
     private static bool TryPeek(IMessageQueue queue, out Envelope next)
     {
         next = default;
-        return PlainQueueOf(queue)?.TryPeek(out next) == true;
+        return InnerQueueOf(queue)?.TryPeek(out next) == true;
     }
 
-    private static ConcurrentQueue<Envelope>? PlainQueueOf(IMessageQueue? queue) => queue switch
+    private static ConcurrentQueue<Envelope>? InnerQueueOf(IMessageQueue? queue) => queue switch
     {
-        Messaging.IWrappedQueue wrapped => PlainQueueOf(wrapped.Inner),
-        DequeWrapperMessageQueue deque => PlainQueueOf(InnerOf(deque)),
+        Messaging.IWrappedQueue wrapped => InnerQueueOf(wrapped.Inner),
+        DequeWrapperMessageQueue deque => InnerQueueOf(InnerOf(deque)),
         UnboundedMessageQueue plain => QueueOf(plain),
         _ => null,
     };
@@ -262,7 +266,8 @@ internal static class ActorInternals
 
     // From a field, because the property Timers is code of the application.
     private static object? TimersOf(ActorBase actor) => _timerFields
-        .GetOrAdd(actor.GetType(), static type => [.. AllFieldsOf(type).Where(field => field.FieldType == typeof(ITimerScheduler))])
+        .GetOrAdd(
+            actor.GetType(), static type => [.. AllFieldsOf(type).Where(field => field.FieldType == typeof(ITimerScheduler))])
         .Select(field => field.GetValue(actor))
         .FirstOrDefault(timers => timers?.GetType().FullName == Timers);
 

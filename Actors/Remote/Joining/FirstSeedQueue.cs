@@ -17,7 +17,7 @@ internal sealed class FirstSeedQueue(LocalNode local, SeedCheck check, WatchedSe
     private long? _deadline;
     private long _warnedAt = long.MinValue / 2;
     private bool _hasPassedTick;
-    private bool _isAside;
+    private bool _isBypassed;
 
     public bool HasMessages => _queue.HasMessages;
 
@@ -36,7 +36,8 @@ internal sealed class FirstSeedQueue(LocalNode local, SeedCheck check, WatchedSe
         {
             local.Log.Warning(
                 "This node no longer waits for the seed node {Node}. Its TCP port has accepted connections, but no node has "
-                    + "answered there. If a cluster runs there, this node starts a second one. Check that both use TLS or neither.",
+                    + "answered there. If a cluster runs there, this node starts a second one. "
+                    + "Check that both use TLS or neither.",
                 seed.Address);
         }
     }
@@ -47,13 +48,13 @@ internal sealed class FirstSeedQueue(LocalNode local, SeedCheck check, WatchedSe
         {
             try
             {
-                if (_isAside || Passes(envelope))
+                if (_isBypassed || Passes(envelope))
                     return true;
             }
             catch (Exception fault)
             {
                 // No supervisor would see it, so it would end the process.
-                _isAside = true;
+                _isBypassed = true;
                 local.Checks.OnFault("The check of seed nodes", actor.Path, fault);
                 return true;
             }
@@ -83,9 +84,10 @@ internal sealed class FirstSeedQueue(LocalNode local, SeedCheck check, WatchedSe
         {
             _warnedAt = Now;
             local.Log.Warning(
-                "This node doesn't start a new cluster, because another seed node runs, but hasn't said whether it can be joined: "
-                    + "{Cause}. It tries again until that node answers, or has stopped. To start a separate cluster, "
-                    + "list only this node in akka.cluster.seed-nodes, or call Cluster.Join with its own address.",
+                "This node doesn't start a new cluster, because another seed node runs, "
+                    + "but hasn't said whether it can be joined: {Cause}. It tries again until that node answers, "
+                    + "or has stopped. To start a separate cluster, list only this node in akka.cluster.seed-nodes, "
+                    + "or call Cluster.Join with its own address.",
                 problem);
         }
         return true;

@@ -14,7 +14,8 @@ internal static class RemoteDefaults
     private const string HandshakeTimeout = "handshake-timeout";
 
     /// <summary>
-    /// How many bytes of messages may wait for all nodes together: half of the memory that the process may use. Containers limit it.
+    /// How many bytes of messages may wait for all nodes together: half of the memory that the process may use.
+    /// Containers limit it.
     /// </summary>
     public static long MaximumWaiting { get; } = WaitingFor(TransportEnvironment.System.Heap);
 
@@ -73,7 +74,8 @@ internal static class RemoteDefaults
             Platform = TransportEnvironment.Of(local.System).Platform,
         };
         UdpSettings.ThrowIfAny(
-            [.. CheckAddress(defaults, section).Select(problem => TransportSections.AsWritten(local.System.Settings.Config, problem))]);
+            [.. CheckAddress(defaults, section).Select(problem =>
+                TransportSections.AsWritten(local.System.Settings.Config, problem))]);
         return AkkaTls.Add(local.Limits.Apply(defaults), config, section);
     }
 
@@ -119,12 +121,12 @@ internal static class RemoteDefaults
     /// <param name="config">The configuration of the actor system, without the defaults of ActorUdp.</param>
     /// <param name="settings">Akka's settings.</param>
     /// <param name="limits">Akka's limits.</param>
-    public static Patience PatienceOf(Config config, RemoteSettings settings, RaisedLimits limits)
+    public static PeerTimeouts TimeoutsOf(Config config, RemoteSettings settings, RaisedLimits limits)
     {
         // An application may have set it for ActorUdp alone.
         var own = OwnSection.In(config);
         var answer = OwnSection.Sets(own, HandshakeTimeout) ? own.GetTimeSpan(HandshakeTimeout) : limits.FirstAnswer;
-        return new Patience(
+        return new PeerTimeouts(
             MonotonicNanos.ToNanos(answer),
             MonotonicNanos.ToNanos(settings.RetryGateClosedFor),
             MonotonicNanos.ToNanos(settings.InitialSysMsgDeliveryTimeout));

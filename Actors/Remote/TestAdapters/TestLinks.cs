@@ -21,7 +21,8 @@ internal sealed class TestLinks(
     public void Start()
     {
         var refuses = local.Refused.IsBlocked;
-        local.Refused.IsBlocked = (peer, uid) => _links.GetValueOrDefault(peer) is not { Outbound.IsCut: true } && refuses(peer, uid);
+        local.Refused.IsBlocked = (peer, uid) =>
+            _links.GetValueOrDefault(peer) is not { Outbound.IsCut: true } && refuses(peer, uid);
     }
 
     public ITestLink? Find(PeerAddress name, IActorRef? recipient) =>
@@ -59,7 +60,7 @@ internal sealed class TestLinks(
             name, new TestLink(local, peers, quarantines, events, deadLetters, ways, encoder, next, name, IsConnected(name)));
     }
 
-    private bool IsConnected(PeerAddress name) => !peers.At(name).Any(peer => peer.Snapshot.IsPlain)
+    private bool IsConnected(PeerAddress name) => !peers.At(name).Any(peer => peer.Snapshot.UsesAkkaRemote)
         && (peers.At(name).Any(peer => peer.Snapshot.IsConnected) || local.Inbound.DialersAt(name) is [_, ..]);
 
     private bool UsesTcp(PeerAddress name) => IsConnected(name)

@@ -15,7 +15,9 @@ internal sealed class TransportCore : IDisposable
     private readonly LinkConnections _linkConnections;
     private readonly IAkkaReceivers? _remoting;
 
-    /// <param name="services">Those of the node. They exist before any thread starts, because invalid settings make them throw.</param>
+    /// <param name="services">
+    /// Those of the node. They exist before any thread starts, because invalid settings make them throw.
+    /// </param>
     /// <param name="remoting">Akka's remoting on this transport, or null.</param>
     public TransportCore(NodeServices services, IRemotingEntrance? remoting)
     {
@@ -45,7 +47,7 @@ internal sealed class TransportCore : IDisposable
 
         // Datagrams.
         Sockets = new RoutedSockets(services, Buffers, Connections, _handshakes, ConnectionFactory);
-        Streams = new StreamAcceptor(services, Sockets);
+        Streams = new TcpAcceptor(services, Sockets);
         WebSockets = new WebSocketDialer(
             services.Environment.Network, services.Environment.Time, Buffers.Pool, settings.IdleTimeout, services.Callbacks);
 
@@ -53,7 +55,8 @@ internal sealed class TransportCore : IDisposable
         var numbers = new NumberBudget(() => Outbound!.SelectMany(link => link.Numbered.Tables));
         var channelParts = new ChannelLinkParts(Inbound, Sockets, WebSockets);
         _linkConnections = new LinkConnections(services, ConnectionFactory, Connections, numbers);
-        Outbound = new OutboundLinks(services, Threads, Inbound, _linkConnections, Listener, Sockets, Refused, channelParts, remoting?.Links);
+        Outbound = new OutboundLinks(
+            services, Threads, Inbound, _linkConnections, Listener, Sockets, Refused, channelParts, remoting?.Links);
         RefusedDialers = new RefusedDialers(Outbound, Inbound, Refused);
         Security = new PeerSecurity(services, Outbound, Inbound);
     }
@@ -83,7 +86,7 @@ internal sealed class TransportCore : IDisposable
 
     public RoutedSockets Sockets { get; }
 
-    public StreamAcceptor Streams { get; }
+    public TcpAcceptor Streams { get; }
 
     public WebSocketDialer WebSockets { get; }
 
@@ -145,7 +148,7 @@ internal sealed class TransportCore : IDisposable
         };
     }
 
-    private static string CarrierOf(OutboundLink link) => link.UsesTcp ? "tcp" : link.UsesUnixSocket ? "unix" : "udp";
+    private static string ConnectionOf(OutboundLink link) => link.UsesTcp ? "tcp" : link.UsesUnixSocket ? "unix" : "udp";
 
     private MeteredNode NewMeteredNode() => new()
     {
@@ -155,7 +158,7 @@ internal sealed class TransportCore : IDisposable
         SendTotals = _linkConnections.Totals,
         Events = Services.Events,
         Callbacks = Services.Callbacks,
-        Peers = () => Outbound.Where(link => !link.IsResting).Select(link => (link.Connection.Stats, CarrierOf(link))),
+        Peers = () => Outbound.Where(link => !link.IsResting).Select(link => (link.Connection.Stats, ConnectionOf(link))),
         BusyThreads = () => Threads.All.Select(thread => (thread.Name, thread.BusyTime)),
         InboundConnections = () => Connections.InboundCount,
         WaitingBytes = () => Services.Remoting?.WaitingBytes ?? 0,

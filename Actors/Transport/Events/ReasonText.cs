@@ -66,15 +66,18 @@ internal static class ReasonText
     /// <summary>Why messages use TCP, and what to do.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="port">Its port.</param>
-    /// <param name="hasSmallMtu">Whether the system refuses to send even the smallest Hello over UDP, because of its size.</param>
+    /// <param name="hasSmallMtu">
+    /// Whether the system refuses to send even the smallest Hello over UDP, because of its size.
+    /// </param>
     public static string OfTcp(string peer, int? port, bool hasSmallMtu) => hasSmallMtu
-        ? $"The MTU of the network to {peer} is too small for UDP. Messages to it use TCP. To use UDP, raise the MTU of this machine's interface, such as a VPN, to {_smallestMtu}."
+        ? $"The MTU of the network to {peer} is too small for UDP. Messages to it use TCP. "
+            + $"To use UDP, raise the MTU of this machine's interface, such as a VPN, to {_smallestMtu}."
         : $"{peer} doesn't respond over UDP. Messages to it use TCP until it does. "
             + "Either the network drops the datagrams, or the node is overloaded. "
             + $"Check that UDP port {port} is open in both directions, for datagrams of {Datagram.HelloMinimumSize} bytes.";
 
     /// <summary>Messages stay on TCP, although the peers answer probes over UDP.</summary>
-    public static string OfRelapse(string peers) =>
+    public static string OfRepeatedFailure(string peers) =>
         $"UDP to {peers} answers probes, but has repeatedly stopped delivering data. Messages use TCP. "
         + "UDP is tried again after growing waits of up to 4 minutes. Check for a firewall that cuts or filters UDP flows.";
 
@@ -88,7 +91,8 @@ internal static class ReasonText
     /// <param name="peer">The name of the peer.</param>
     /// <param name="limit">How long the messages wait.</param>
     public static string OfSilence(string peer, TimeSpan limit) =>
-        $"{Of(UnavailableReason.Silent, peer)}. Messages to it wait for {SettingUnits.Format(limit)} at most (actor-udp.give-up-timeout). "
+        $"{Of(UnavailableReason.Silent, peer)}. Messages to it wait for {SettingUnits.Format(limit)} at most "
+        + "(actor-udp.give-up-timeout). "
         + "Akka gives them up earlier if it watches an actor there, or removes the node from the cluster. "
         + "Check that the node is running, and its network.";
 
@@ -135,7 +139,7 @@ internal static class ReasonText
     public static string OfTcp(NodeNames peers, bool onlyProbesPass)
     {
         if (onlyProbesPass)
-            return OfRelapse($"{peers}");
+            return OfRepeatedFailure($"{peers}");
         var (nodes, are) = peers.IsOne ? ("that node", "is") : ("these nodes", "are");
         return $"Messages to {peers} use TCP, because UDP doesn't work or {nodes} {are} overloaded. "
             + $"Open the UDP ports of {nodes} and of this one, in both directions.";

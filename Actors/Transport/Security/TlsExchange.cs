@@ -32,7 +32,10 @@ internal sealed class TlsExchange : ISecureExchange
 
     // Null as soon as the other end's certificate is accepted.
     private SecureExchangeFailure? _refusal =
-        new(SecureExchangeProblem.NoCertificate, "The operating system hasn't checked the other end.", "a certificate is required");
+        new(
+            SecureExchangeProblem.NoCertificate,
+            "The operating system hasn't checked the other end.",
+            "a certificate is required");
 
     private volatile byte[]? _message;
     private SecureExchangeFailure? _failure;
@@ -194,7 +197,7 @@ internal sealed class TlsExchange : ISecureExchange
 
     /// <summary>The address that a dialer claims to have in its message; null if there is none.</summary>
     private static PeerAddress? AddressIn(byte[] message) =>
-        TlsTerms.TryReadDialer(message, out _, out _, out var hello)
+        TlsMessages.TryReadDialer(message, out _, out _, out var hello)
         && Datagram.Open(hello, out _, out var body) == Verdict.Ok
         && HelloMessage.Read(body, out var dialer) == Verdict.Ok
         && PeerAddress.TryParseReceived(Encoding.UTF8.GetString(dialer.AdvertisedAddress), out var address)

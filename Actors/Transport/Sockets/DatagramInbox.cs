@@ -5,7 +5,7 @@ namespace ActorUdp.Sockets;
 
 /// <summary>
 /// The receive queue of a connection, between the receiving thread and the connection's actor. Small datagrams are copied. For
-/// those of a long train, the queue keeps a reference to the receive buffer until the actor has processed them. Supports many
+/// those of a long batch, the queue keeps a reference to the receive buffer until the actor has processed them. Supports many
 /// producers and one consumer. The consumer reads one half while producers fill the other, so a batch costs one swap.
 /// </summary>
 /// <param name="bound">The maximum size in bytes. Referenced receive buffers count in full.</param>
@@ -18,8 +18,8 @@ internal sealed class DatagramInbox(int bound)
     // Only used by the consumer.
     private InboxHalf _draining = new();
 
-    /// <summary>Whether the next datagram has arrived in one long train with the last one. Only for the consumer.</summary>
-    public bool IsInTrain => _draining.IsInTrain;
+    /// <summary>Whether the next datagram has arrived in one long batch with the last one. Only for the consumer.</summary>
+    public bool IsInBatch => _draining.IsInBatch;
 
     /// <summary>
     /// Adds a datagram. Returns false if the queue is full. The datagram is then lost and its data retransmitted.
@@ -33,7 +33,8 @@ internal sealed class DatagramInbox(int bound)
         lock (_lock)
         {
             // A closed queue ignores datagrams without reporting an overflow.
-            return _closed || _filling.TryHold(datagram, memory, bound, socket, source) || _filling.TryCopy(datagram, bound, socket, source);
+            return _closed || _filling.TryHold(datagram, memory, bound, socket, source)
+                || _filling.TryCopy(datagram, bound, socket, source);
         }
     }
 
@@ -88,12 +89,13 @@ internal sealed class InboxHalf
     // The number of buffers in _held that were already released.
     private int _released;
 
-    public bool IsInTrain =>
+    public bool IsInBatch =>
         _next > 0 && _next < _entries.Count && _entries[_next].Held != Copied && _entries[_next].Held == _entries[_next - 1].Held;
 
     private int Size => _heldBytes + _copied + (_entries.Count * EntrySize);
 
-    public bool TryHold(ReadOnlySpan<byte> datagram, ReceiveBuffer? memory, int maximum, IDatagramSocket socket, SocketAddress source)
+    public bool TryHold(
+        ReadOnlySpan<byte> datagram, ReceiveBuffer? memory, int maximum, IDatagramSocket socket, SocketAddress source)
     {
         if (memory is null)
             return false;
@@ -117,7 +119,8 @@ internal sealed class InboxHalf
         var needed = _copied + datagram.Length;
         if (needed > _copies.Length)
         {
-            var larger = ArrayPool<byte>.Shared.Rent(Math.Min(Math.Max(needed, Math.Max(MinimumSize, _copies.Length * 2)), Math.Max(maximum, needed)));
+            var larger = ArrayPool<byte>.Shared.Rent(
+                Math.Min(Math.Max(needed, Math.Max(MinimumSize, _copies.Length * 2)), Math.Max(maximum, needed)));
             _copies.AsSpan(0, _copied).CopyTo(larger);
             ReturnCopies();
             _copies = larger;
@@ -175,7 +178,10 @@ internal sealed class InboxHalf
         if (_paths.Count == 0 || !_paths[^1].Matches(socket, source))
         {
             // The path rarely changes between batches, so reuse the object.
-            _paths.Add(_lastPath = _lastPath is not null && _lastPath.Matches(socket, source) ? _lastPath : ArrivalPath.Copy(socket, source));
+            _paths.Add(
+                _lastPath = _lastPath is not null && _lastPath.Matches(socket, source)
+                    ? _lastPath
+                    : ArrivalPath.Copy(socket, source));
         }
         return _paths.Count - 1;
     }

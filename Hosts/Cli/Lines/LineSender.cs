@@ -16,7 +16,7 @@ internal sealed class LineSender : IDisposable
     private const long MaximumUnconfirmedBytes = 8 * 1024 * 1024;
 
     // Bytes for the envelope in addition to the line protocol's header.
-    private const int EnvelopeAllowance = 64;
+    private const int RoomForEnvelope = 64;
 
     private static readonly TimeSpan _tickInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan _queryAfter = TimeSpan.FromSeconds(1);
@@ -44,7 +44,8 @@ internal sealed class LineSender : IDisposable
         _ticks = new Timer(_ => OnTick(), null, _tickInterval, _tickInterval);
     }
 
-    private int MaximumLine => checked((int)_host.Transport.Settings.MaximumMessageSize) - LineFrame.HeaderLength - EnvelopeAllowance;
+    private int MaximumLine =>
+        checked((int)_host.Transport.Settings.MaximumMessageSize) - LineFrame.HeaderLength - RoomForEnvelope;
 
     private bool IsWaiting => !_begun.Task.IsCompleted || _window.Confirmed < _window.Sent;
 
@@ -71,7 +72,9 @@ internal sealed class LineSender : IDisposable
                 failure = _failure;
         }
         _channel.TrySend(LineFrame.Encode(LineFrameKind.End, _stream, _window.Sent));
-        return new LineReport(_window.Sent, _window.Confirmed, _window.ConfirmedBytes, failure?.Failure, failure?.Text, Stopwatch.GetElapsedTime(started));
+        return new LineReport(
+            _window.Sent, _window.Confirmed, _window.ConfirmedBytes, failure?.Failure,
+            failure?.Text, Stopwatch.GetElapsedTime(started));
     }
 
     public void Dispose()
@@ -119,7 +122,11 @@ internal sealed class LineSender : IDisposable
             if (result == SendResult.Accepted)
                 return;
             if (result == SendResult.TooLarge)
-                Fail(LineFailure.LineTooLong, $"line {_window.Sent} is longer than the node takes; its actor-udp.maximum-message-size bounds it");
+            {
+                Fail(
+                    LineFailure.LineTooLong,
+                    $"line {_window.Sent} is longer than the node takes; its actor-udp.maximum-message-size bounds it");
+            }
             await Task.Delay(_retryInterval, _over.Token).ConfigureAwait(false);
         }
     }

@@ -275,8 +275,8 @@ internal sealed class InboundConnection
     public void FlushAcknowledgements(MonotonicNanos now) => _acks.Flush();
 
     /// <summary>
-    /// Says whether this node's own datagrams fail to arrive over the flow of this connection. The dialer hears of a change at once.
-    /// Each acknowledgement repeats the state, because any of them may be lost.
+    /// Says whether this node's own datagrams fail to arrive over the flow of this connection.
+    /// The dialer hears of a change at once. Each acknowledgement repeats the state, because any of them may be lost.
     /// </summary>
     public void ReportFlow(bool isStuck)
     {
@@ -439,7 +439,7 @@ internal sealed class InboundConnection
         // Only what is stored is acknowledged. After an exception, the packet counts as lost, and its data is sent again.
         _received.Add(number);
         if (isAckEliciting)
-            _acks.OnPacket(isInOrder, header.AckThreshold, header.AckPatience, _now);
+            _acks.OnPacket(isInOrder, header.AckThreshold, header.RequestedAckDelay, _now);
     }
 
     private void Apply(in Frame frame)

@@ -29,7 +29,7 @@ internal sealed partial class OutboundConnection
     private long _heardAt = long.MinValue / 2;
     private ulong _heardUid;
     private long _flowStuckSince = Deadline.Never;
-    private volatile ConnectionTerms _terms = ConnectionTerms.None;
+    private volatile ConnectionParameters _parameters = ConnectionParameters.None;
 
     /// <summary>Creates a connection. It dials after <see cref="Open"/>.</summary>
     /// <param name="settings">Valid settings.</param>
@@ -66,16 +66,16 @@ internal sealed partial class OutboundConnection
     public ulong LocalConnectionId { get; private set; }
 
     /// <summary>The connection ID in datagrams to the peer, or 0 without a connection.</summary>
-    public ulong RemoteConnectionId => _session?.Terms.ConnectionId ?? 0;
+    public ulong RemoteConnectionId => _session?.Parameters.ConnectionId ?? 0;
 
     /// <summary>The current connection, or what is known from the last one. Any thread.</summary>
-    public ConnectionTerms Terms => _terms;
+    public ConnectionParameters Parameters => _parameters;
 
-    /// <summary>The <see cref="ConnectionTerms.Epoch"/>. Any thread.</summary>
-    public ulong Epoch => _terms.Epoch;
+    /// <summary>The <see cref="ConnectionParameters.Epoch"/>. Any thread.</summary>
+    public ulong Epoch => _parameters.Epoch;
 
-    /// <summary>The <see cref="ConnectionTerms.Uid"/>. Any thread.</summary>
-    public ulong RemoteUid => _terms.Uid;
+    /// <summary>The <see cref="ConnectionParameters.Uid"/>. Any thread.</summary>
+    public ulong RemoteUid => _parameters.Uid;
 
     /// <summary>If set, only its turns may pass inputs to the connection.</summary>
     public Owner? Owner { get; init; }
@@ -95,8 +95,9 @@ internal sealed partial class OutboundConnection
     public Func<ulong, bool>? Refuses { get; init; }
 
     /// <summary>
-    /// Takes messages out of a list that no process has received: the peer's last one had ended before they were sent. Called when another process has
-    /// answered, before messages for that one are accepted. What remains in the list is reported as undelivered. The owner sets it.
+    /// Takes messages out of a list that no process has received: the peer's last one had ended before they were sent. Called
+    /// when another process has answered, before messages for that one are accepted. What remains in the list is reported as
+    /// undelivered. The owner sets it.
     /// </summary>
     public Action<List<(int Lane, byte[] Message)>>? TakesBack { get; set; }
 
@@ -119,10 +120,14 @@ internal sealed partial class OutboundConnection
     /// <summary>Whether the peer is on this machine. It applies to later connections. The owner sets it.</summary>
     public bool IsSameMachine { get; set; }
 
-    /// <summary>Whether the owner has no socket for datagrams. Those that are due then need no timeout. The owner sets it.</summary>
+    /// <summary>
+    /// Whether the owner has no socket for datagrams. Those that are due then need no timeout. The owner sets it.
+    /// </summary>
     public bool IsMuted { get; set; }
 
-    /// <summary>Whether the owner's socket for UDP gives several datagrams to the system as one batch. The owner sets it.</summary>
+    /// <summary>
+    /// Whether the owner's socket for UDP gives several datagrams to the system as one batch. The owner sets it.
+    /// </summary>
     public bool HasBatches { get; set; }
 
     /// <summary>Whether the datagram that was polled last must not be a part of a batch.</summary>
@@ -137,7 +142,9 @@ internal sealed partial class OutboundConnection
     /// <summary>The state of the connection. Any thread.</summary>
     public OutboundState State => _state;
 
-    /// <summary>Whether it exchanges datagrams now. It doesn't before the first dial, during a back-off, and after its end.</summary>
+    /// <summary>
+    /// Whether it exchanges datagrams now. It doesn't before the first dial, during a back-off, and after its end.
+    /// </summary>
     public bool NeedsSocket => _state is not (OutboundState.Idle or OutboundState.BackingOff or OutboundState.Closed);
 
     /// <summary>Why new messages are refused; null if they are accepted. Any thread.</summary>
@@ -276,7 +283,7 @@ internal sealed partial class OutboundConnection
             return Verdict.UnexpectedType;
         // Handshake packets and Resets belong to no connection.
         var protection = type is PacketType.Data or PacketType.Sealed && _session is { } session
-            ? session.Terms.Protection
+            ? session.Parameters.Protection
             : PacketProtection.Checksum;
         var verdict = protection.Open(datagram.Bytes, now, out var header, out var body);
         // Handshake packets contain no secret. Another listener sends one if the dialer's Hello is replayed to it.
@@ -315,9 +322,9 @@ internal sealed partial class OutboundConnection
         _expectedUntil = now.Value + MonotonicNanos.ToNanos(_settings.HandshakeTimeout);
         if (_session is { } session)
         {
-            if (uid != 0 && uid != session.Terms.Uid)
+            if (uid != 0 && uid != session.Parameters.Uid)
             {
-                _terms = _terms with { Epoch = 0 };
+                _parameters = _parameters with { Epoch = 0 };
                 _lanes.Hold();
                 session.AskIncarnation();
             }
@@ -330,8 +337,8 @@ internal sealed partial class OutboundConnection
     }
 
     /// <summary>
-    /// Whether the owner must call <see cref="OnPeerDialed"/> and <see cref="Verify"/>, because an incarnation has connected to this node that
-    /// advertises the peer's address. It may have replaced the peer, or the address may be false. Thread-safe.
+    /// Whether the owner must call <see cref="OnPeerDialed"/> and <see cref="Verify"/>, because an incarnation has connected to
+    /// this node that advertises the peer's address. It may have replaced the peer, or the address may be false. Thread-safe.
     /// </summary>
     /// <param name="uid">The incarnation.</param>
     public bool IsInDoubt(ulong uid) => RemoteUid != uid || !IsPathValidated || Refusal is not null;
@@ -366,11 +373,11 @@ internal sealed partial class OutboundConnection
         _dialer.VerifyPath(now.Value);
     }
 
-    /// <inheritdoc cref="SendSession.UseCarrier"/>
-    public void UseCarrier(int tcpDatagramSize, bool isTry, MonotonicNanos now) =>
-        _session?.UseCarrier(tcpDatagramSize, isTry, now.Value);
+    /// <inheritdoc cref="SendSession.UseSocket"/>
+    public void UseSocket(int tcpDatagramSize, bool isTry, MonotonicNanos now) =>
+        _session?.UseSocket(tcpDatagramSize, isTry, now.Value);
 
-    /// <inheritdoc cref="StreamWindow.Received"/>
+    /// <inheritdoc cref="TcpWindow.Received"/>
     public void OnReceivedOverTcp(long bytes) => _session?.OnReceivedOverTcp(bytes);
 
     /// <summary>A dial continues on a path that works. Its next Hello doesn't wait for the interval of the last path.</summary>
@@ -379,7 +386,7 @@ internal sealed partial class OutboundConnection
     {
         Owner?.Check();
         if (_session is null)
-            _dialer.Hurry(now.Value);
+            _dialer.SendHelloNow(now.Value);
     }
 
     /// <summary>The silent peer of a connection may run. A PING leaves now, and so does the next Hello.</summary>
@@ -390,7 +397,7 @@ internal sealed partial class OutboundConnection
         if (_session is null)
             return;
         _session.RequestPing();
-        _dialer.Hurry(now.Value);
+        _dialer.SendHelloNow(now.Value);
     }
 
     /// <summary>Without a connection, the next Hello leaves now, also during a back-off.</summary>
@@ -414,9 +421,12 @@ internal sealed partial class OutboundConnection
 
     /// <summary>Whether there is no connection, the peer's port has refused, or its response is long overdue.</summary>
     /// <param name="now">The current time.</param>
-    public bool IsOverdue(MonotonicNanos now) => _session is not { } session || _refusals.HasRefused || now.Value >= session.OverdueAt;
+    public bool IsOverdue(MonotonicNanos now) =>
+        _session is not { } session || _refusals.HasRefused || now.Value >= session.OverdueAt;
 
-    /// <summary>Since when data doesn't arrive, and when it is long overdue; <see cref="Deadline.Never"/>: it does arrive.</summary>
+    /// <summary>
+    /// Since when data doesn't arrive, and when it is long overdue; <see cref="Deadline.Never"/>: it does arrive.
+    /// </summary>
     /// <remarks>The peer's data counts, too, if it uses the flow of this connection. Only this end can move that flow.</remarks>
     public (long Since, long OverdueAt) Undelivered
     {
@@ -436,7 +446,7 @@ internal sealed partial class OutboundConnection
     public bool IsFlowStuck => Volatile.Read(ref _flowStuckSince) != Deadline.Never;
 
     /// <summary>Somebody waits until the messages are acknowledged. Call it before each transmission while that lasts.</summary>
-    public void Hurry() => _session?.Hurry();
+    public void RequestImmediateAck() => _session?.RequestImmediateAck();
 
     /// <summary>Handles expired timers. Has no effect if none has expired.</summary>
     /// <param name="now">The current time.</param>
@@ -533,8 +543,8 @@ internal sealed partial class OutboundConnection
 
     private int MaximumUnreliableMessage()
     {
-        var room = Math.Min(_settings.DatagramSize, _session?.Terms.BaseDatagramSize ?? int.MaxValue) - PacketHeader.Size
-            - (_session?.Terms.Protection.Overhead ?? Datagram.TrailerSize);
+        var room = Math.Min(_settings.DatagramSize, _session?.Parameters.BaseDatagramSize ?? int.MaxValue) - PacketHeader.Size
+            - (_session?.Parameters.Protection.Overhead ?? Datagram.TrailerSize);
         return room - DatagramWriter.DatagramOverhead(room);
     }
 

@@ -75,7 +75,9 @@ internal sealed class ReceiveLanes
 
     public long Delivered { get; private set; }
 
-    /// <summary>Whether anything has arrived since the last empty poll, other than parts of messages that remain incomplete.</summary>
+    /// <summary>
+    /// Whether anything has arrived since the last empty poll, other than parts of messages that remain incomplete.
+    /// </summary>
     public bool HasNews => _hasNews || !_unreliable.IsEmpty;
 
     public LaneReassembly this[int lane] => _streams[lane];
@@ -122,7 +124,7 @@ internal sealed class ReceiveLanes
         _turn = MessagesPerTurn;
     }
 
-    /// <summary>Stream data arrived.</summary>
+    /// <summary>Bytes of a lane have arrived.</summary>
     public void OnArrival(int lane)
     {
         _isTrimmed = false;

@@ -13,7 +13,8 @@ public class AckFrequencySpec
     private static readonly TimeSpan _delay = TimeSpan.FromMilliseconds(1);
 
     private readonly byte[] _buffer = new byte[1_400];
-    private readonly Wired _wired = new Wired(ProtocolSettings.Default with { AckEveryPackets = EveryPackets, MaximumAckDelay = _delay }).Connected();
+    private readonly Wired _wired =
+        new Wired(ProtocolSettings.Default with { AckEveryPackets = EveryPackets, MaximumAckDelay = _delay }).Connected();
     private ulong _next = 1_000;
 
     public AckFrequencySpec()
@@ -43,9 +44,9 @@ public class AckFrequencySpec
     }
 
     [Fact]
-    public void The_dialers_patience_delays_the_acknowledgement_until_a_packet_has_none()
+    public void A_requested_delay_holds_the_acknowledgement_until_a_packet_has_none()
     {
-        Arrive(_next++, 16, patience: 8 * MonotonicNanos.PerMillisecond);
+        Arrive(_next++, 16, requestedDelay: 8 * MonotonicNanos.PerMillisecond);
         Assert.Equal(_wired.Now + (8 * _delay), Inbound.NextTimeout);
 
         Arrive(_next++, 16);
@@ -201,9 +202,13 @@ public class AckFrequencySpec
         return _wired.Answers().Count > 0;
     }
 
-    private void Arrive(ulong number, int threshold, long patience = 0)
+    private void Arrive(ulong number, int threshold, long requestedDelay = 0)
     {
-        var writer = new DatagramWriter(_buffer, Inbound.LocalConnectionId, number) { AckThreshold = threshold, AckPatience = patience };
+        var writer = new DatagramWriter(_buffer, Inbound.LocalConnectionId, number)
+        {
+            AckThreshold = threshold,
+            RequestedAckDelay = requestedDelay,
+        };
         writer.TryDatagram(1, out _);
         Assert.Equal(Verdict.Ok, Inbound.OnDatagram(new(_buffer.AsSpan(0, writer.Finish()), _wired.Now)));
         while (Inbound.PollMessage(out _))

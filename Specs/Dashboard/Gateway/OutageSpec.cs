@@ -5,7 +5,7 @@ namespace ActorUdp.Specs.Dashboard.Gateway;
 /// <summary>The connection of a client breaks, and a new one follows. Nothing is lost, repeated or reordered.</summary>
 public sealed class OutageSpec
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(60);
 
     [Fact]
     [Trait("Category", "Slow")]
@@ -36,12 +36,14 @@ public sealed class OutageSpec
             Assert.Equal(SendResult.Accepted, await channel.SendAsync(request));
             if (i % (Count / Cuts) == Count / Cuts / 2)
             {
-                await Eventually.Holds(() => relay.Accepted > cuts && replies.Next > i / 2, () => $"{replies.Next} replies arrived.");
+                await Eventually.Holds(
+                    () => relay.Accepted > cuts && replies.Next > i / 2, () => $"{replies.Next} replies arrived.");
                 relay.Cut();
                 cuts++;
             }
         }
-        await Eventually.Holds(() => replies.Next == Count, () => $"{requests.Next} requests and {replies.Next} replies of {Count} arrived.");
+        await Eventually.Holds(
+            () => replies.Next == Count, () => $"{requests.Next} requests and {replies.Next} replies of {Count} arrived.");
         Assert.Equal((null, null), (requests.Problem, replies.Problem));
         Assert.InRange(relay.Accepted, Cuts + 1, 3 * Cuts);
     }
@@ -61,10 +63,11 @@ public sealed class OutageSpec
         for (var cut = 1; cut <= 3; cut++)
         {
             long least = cut * (Length / 5);
-            await Eventually.Holds(() => sending.IsCompleted || node.Udp.Counters.BytesReceived > least, () => "The stream has stopped.");
+            await Eventually.Holds(
+                () => sending.IsCompleted || node.Udp.Counters.BytesReceived > least, () => "The stream has stopped.");
             relay.Cut();
         }
-        var result = await sending.WaitAsync(_patience);
+        var result = await sending.WaitAsync(_timeLimit);
         Assert.Equal((StreamStatus.Stored, ""), (result.Status, result.Text));
         var expected = new byte[Length];
         await new GeneratedContent(Length).ReadExactlyAsync(expected);

@@ -61,7 +61,10 @@ public sealed class PathMtuSpec
             {
                 var plan = network.Plan;
                 foreach ((var host, var device) in (ReadOnlySpan<(string, string)>)
-                    [(plan.HostA, "eth0"), (plan.LeftRouter, "a"), (plan.LeftRouter, LabPlan.Wan), (plan.RightRouter, LabPlan.Wan), (plan.RightRouter, "b"), (plan.HostB, "eth0")])
+                    [
+                        (plan.HostA, "eth0"), (plan.LeftRouter, "a"), (plan.LeftRouter, LabPlan.Wan),
+                        (plan.RightRouter, LabPlan.Wan), (plan.RightRouter, "b"), (plan.HostB, "eth0"),
+                    ])
                 {
                     SetMtu(host, device, mtu).Run();
                 }
@@ -101,12 +104,12 @@ public sealed class PathMtuSpec
         /// </summary>
         public async Task Finds(long lowest, long highest)
         {
-            using var patience = new CancellationTokenSource(ControlledNode.Patience);
+            using var timeLimit = new CancellationTokenSource(ControlledNode.TimeLimit);
             using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
             long size;
             while ((size = (await sender.Report()).Peers("pathDatagramSize")) < lowest || size > highest)
             {
-                Assert.False(patience.IsCancellationRequested, $"datagrams have {size} bytes, not {lowest} to {highest}");
+                Assert.False(timeLimit.IsCancellationRequested, $"datagrams have {size} bytes, not {lowest} to {highest}");
                 await Deliver(count: 20);
                 await pace.WaitForNextTickAsync();
             }

@@ -45,7 +45,7 @@ public sealed class WrittenBackSettingsSpec
     }
 
     [Fact]
-    public async Task A_node_starts_with_a_copy_of_the_reference_and_keeps_its_patience()
+    public async Task A_node_starts_with_a_copy_of_the_reference_and_keeps_its_timeouts()
     {
         var config = ConfigurationFactory.ParseString($"""
             akka.actor.provider = "{typeof(UdpRemoteActorRefProvider).AssemblyQualifiedName}"
@@ -59,7 +59,8 @@ public sealed class WrittenBackSettingsSpec
         await system.Terminate();
 
         Assert.Equal((TimeSpan.FromMinutes(2), 16), (settings.GiveUpTimeout, settings.OrdinaryLanes));
-        Assert.Equal(15 * MonotonicNanos.PerSecond, RemoteDefaults.PatienceOf(config, remoting, new(system.Settings.Config)).Answer);
+        Assert.Equal(
+            15 * MonotonicNanos.PerSecond, RemoteDefaults.TimeoutsOf(config, remoting, new(system.Settings.Config)).Answer);
     }
 
     [Fact]
@@ -71,11 +72,11 @@ public sealed class WrittenBackSettingsSpec
     }
 
     [Fact]
-    public void A_copy_of_the_reference_lets_the_patience_rise_with_that_of_Akka()
+    public void A_copy_of_the_reference_lets_the_timeouts_rise_with_those_of_Akka()
     {
-        Config patient = "akka.remote.initial-system-message-delivery-timeout = 10 m";
+        Config longTimeouts = "akka.remote.initial-system-message-delivery-timeout = 10 m";
 
-        var settings = new RaisedLimits(patient.WithFallback(UdpSettings.DefaultConfig())).Apply(RemoteDefaults.Settings);
+        var settings = new RaisedLimits(longTimeouts.WithFallback(UdpSettings.DefaultConfig())).Apply(RemoteDefaults.Settings);
 
         Assert.Equal(TimeSpan.FromMinutes(10), settings.GiveUpTimeout);
     }
@@ -145,8 +146,12 @@ public sealed class WrittenBackSettingsSpec
     [Fact]
     public void Only_a_long_wait_that_is_chosen_is_on()
     {
-        var bound = UdpSettings.Bind([new("Port", "9000"), new("SendQueue", null), new("FastMessages:1", "b"), new("FastMessages:0", "a")]);
-        var chosen = UdpSettings.Bind([new("HoldMessages", "True"), new("GracePeriod", "00:00:30")]) with { Platform = Platform.Container };
+        var bound = UdpSettings.Bind(
+            [new("Port", "9000"), new("SendQueue", null), new("FastMessages:1", "b"), new("FastMessages:0", "a")]);
+        var chosen = UdpSettings.Bind([new("HoldMessages", "True"), new("GracePeriod", "00:00:30")]) with
+        {
+            Platform = Platform.Container,
+        };
 
         Assert.Equal(new UdpSettings { Port = 9000, FastMessages = ["a", "b"] }, bound);
         Assert.Equal((false, false), (bound.HoldsMessagesLong, bound.WaitsForBacklogs));
@@ -165,7 +170,8 @@ public sealed class WrittenBackSettingsSpec
         Assert.Contains(expected, thrown.Message, StringComparison.Ordinal);
     }
 
-    private static string AsInDotNet(object value) => value is TextList ? "" : Convert.ToString(value, CultureInfo.InvariantCulture)!;
+    private static string AsInDotNet(object value) =>
+        value is TextList ? "" : Convert.ToString(value, CultureInfo.InvariantCulture)!;
 
     private static void AssertSameMeaning(Config expected, Config actual, UdpSettings[]? nodes = null)
     {

@@ -44,7 +44,7 @@ internal sealed partial class FileGraph
     [
         .. File.ReadLines(file)
             .Where(line => !line.TrimStart().StartsWith("//", StringComparison.Ordinal))
-            .Select(line => PlainText().Replace(line, "")),
+            .Select(line => UnescapedText().Replace(line, "")),
     ];
 
     // A file's own member may have the name of an unrelated type, as "string Recipient" has.
@@ -58,11 +58,14 @@ internal sealed partial class FileGraph
     private static partial Regex Name();
 
     // One of another type than its name, one of an enum, or a nested class.
-    [GeneratedRegex(@"\b(?<type>[A-Z]\w*|string|long|void)>?\?? (?!\k<type>\b)(?<name>[A-Z]\w+)\b|^    (?<name>[A-Z]\w+),$|^    private sealed class (?<name>\w+)")]
+    [GeneratedRegex(
+        @"\b(?<type>[A-Z]\w*|string|long|void)>?\?? (?!\k<type>\b)(?<name>[A-Z]\w+)\b"
+        + @"|^    (?<name>[A-Z]\w+),$"
+        + @"|^    private sealed class (?<name>\w+)")]
     private static partial Regex Member();
 
     [GeneratedRegex("\"[^\"{]*\"")]
-    private static partial Regex PlainText();
+    private static partial Regex UnescapedText();
 
     private HashSet<string> ReachedFrom(string file)
     {

@@ -5,7 +5,9 @@ using ActorUdp.Sockets;
 
 namespace ActorUdp.Specs.Transport.Endpoints;
 
-/// <summary>A dial gets its socket on the thread pool, which may take long. That must not look as if the peer were silent.</summary>
+/// <summary>
+/// A dial gets its socket on the thread pool, which may take long. That must not look as if the peer were silent.
+/// </summary>
 public sealed class BusyDialerSpec
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(30);
@@ -64,11 +66,11 @@ public sealed class BusyDialerSpec
     /// <summary>Loses all that it sends.</summary>
     private sealed class UnheardSocket(IDatagramSocket inner, ChannelWriter<Hello>? hellos) : FaultySocket(inner)
     {
-        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+        public override SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
         {
-            if (PacketHeader.Read(train, out var header) == Verdict.Ok && header.Type == PacketType.Hello)
+            if (PacketHeader.Read(batch, out var header) == Verdict.Ok && header.Type == PacketType.Hello)
                 hellos?.TryWrite(new(this, header.ConnectionId));
-            sent = train.Length;
+            sent = batch.Length;
             return SocketError.Success;
         }
     }

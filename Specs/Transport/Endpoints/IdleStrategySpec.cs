@@ -58,7 +58,8 @@ public sealed class IdleStrategySpec
         // Repeat, because sometimes a heartbeat or acknowledgement wakes the sender first, or this thread loses its core.
         for (var i = 0; i < 1_000 && !sentHere; i++)
         {
-            Assert.True(SpinWait.SpinUntil(() => a.Udp.Core.Services.Clock.Now.Value - link.LastTurn > 200_000, TimeSpan.FromSeconds(20)));
+            Assert.True(SpinWait.SpinUntil(
+                () => a.Udp.Core.Services.Clock.Now.Value - link.LastTurn > 200_000, TimeSpan.FromSeconds(20)));
             threads.Clear();
             channel.TrySend("message " + i);
             sentHere = threads.Contains(Environment.CurrentManagedThreadId);
@@ -82,7 +83,8 @@ public sealed class IdleStrategySpec
         for (var (i, sentHere) = (0, 0); sentHere < 20; i++)
         {
             Assert.True(i < 1_000, "The calling thread sends nothing.");
-            Assert.True(SpinWait.SpinUntil(() => a.Udp.Core.Services.Clock.Now.Value - link.LastTurn > 200_000, TimeSpan.FromSeconds(20)));
+            Assert.True(SpinWait.SpinUntil(
+                () => a.Udp.Core.Services.Clock.Now.Value - link.LastTurn > 200_000, TimeSpan.FromSeconds(20)));
             threads.Clear();
             channel.TrySend(large);
             var datagrams = threads.Count(thread => thread == Environment.CurrentManagedThreadId);
@@ -104,11 +106,11 @@ public sealed class IdleStrategySpec
     /// <summary>Records the thread that sends each datagram.</summary>
     private sealed class ObservedSocket(IDatagramSocket inner, ConcurrentBag<int> threads) : FaultySocket(inner)
     {
-        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+        public override SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
         {
-            for (var left = train.Length; left > 0; left -= segment)
+            for (var left = batch.Length; left > 0; left -= segment)
                 threads.Add(Environment.CurrentManagedThreadId);
-            return base.SendTrain(train, segment, to, out sent);
+            return base.SendBatch(batch, segment, to, out sent);
         }
     }
 }

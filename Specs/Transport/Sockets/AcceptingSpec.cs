@@ -7,7 +7,7 @@ namespace ActorUdp.Specs.Transport.Sockets;
 /// <summary>How systems other than Linux accept TCP connections.</summary>
 public sealed class AcceptingSpec
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(30);
 
     [Fact]
     public Task A_connection_without_an_address_is_skipped() => AssertSkipped(new ArgumentException("invalid size"));
@@ -16,14 +16,15 @@ public sealed class AcceptingSpec
     [InlineData(SocketError.ConnectionReset)]
     [InlineData(SocketError.ConnectionAborted)]
     [InlineData(SocketError.NotConnected)]
-    public Task A_connection_that_its_client_has_reset_is_skipped(SocketError error) => AssertSkipped(new SocketException((int)error));
+    public Task A_connection_that_its_client_has_reset_is_skipped(SocketError error) =>
+        AssertSkipped(new SocketException((int)error));
 
     [Fact]
     public async Task An_error_of_the_listener_is_passed_on()
     {
         var next = Accepting.OnThreadAsync(() => throw new SocketException((int)SocketError.TooManyOpenSockets));
 
-        var error = await Assert.ThrowsAsync<SocketException>(() => next.WaitAsync(_patience));
+        var error = await Assert.ThrowsAsync<SocketException>(() => next.WaitAsync(_timeLimit));
 
         Assert.Equal(SocketError.TooManyOpenSockets, error.SocketErrorCode);
     }
@@ -37,7 +38,7 @@ public sealed class AcceptingSpec
 
         listener.Dispose();
 
-        var error = await Record.ExceptionAsync(() => next.WaitAsync(_patience));
+        var error = await Record.ExceptionAsync(() => next.WaitAsync(_timeLimit));
         Assert.True(error is SocketException or ObjectDisposedException, $"{error}");
     }
 
@@ -51,7 +52,7 @@ public sealed class AcceptingSpec
 
         await client.ConnectAsync((IPEndPoint)listener.LocalEndpoint);
 
-        using var accepted = await next.WaitAsync(_patience);
+        using var accepted = await next.WaitAsync(_timeLimit);
         Assert.Equal(((IPEndPoint)client.Client.LocalEndPoint!).Port, ((IPEndPoint)accepted.RemoteEndPoint!).Port);
     }
 }

@@ -3,7 +3,9 @@ using Akka.Cluster;
 
 namespace ActorUdp.Remote.HandOff;
 
-/// <summary>Connects the <see cref="Leave{TActor}"/> with this node's filters and singletons. It decides nothing. Owned by that leave.</summary>
+/// <summary>
+/// Connects the <see cref="Leave{TActor}"/> with this node's filters and singletons. It decides nothing. Owned by that leave.
+/// </summary>
 internal sealed class LeavingNode(
     LocalNode local, Filters filters, LocalSingletons singletons, Membership members, Neighbours neighbours, LossReports reports,
     IEnumerable<Relay> armed) : ILeavingNode<IActorRef>
@@ -49,7 +51,8 @@ internal sealed class LeavingNode(
 
     public IEnumerable<IActorRef> Singletons => singletons.Own.Select(manager => manager.Singleton).OfType<IActorRef>();
 
-    public bool IsSingletonBehind => Singletons.Any(singleton => ActorInternals.LoadOf(singleton) is { IsRunning: true, Queued: > 0 });
+    public bool IsSingletonBehind =>
+        Singletons.Any(singleton => ActorInternals.LoadOf(singleton) is { IsRunning: true, Queued: > 0 });
 
     public bool HandsOver => MovingRolesOf(singletons.Running).Any();
 
@@ -61,11 +64,12 @@ internal sealed class LeavingNode(
 
     public bool ProxiesAwaitExit => _proxiesAwaitExit;
 
-    public bool CanAskLate => singletons.Own.All(manager => MailboxFilter.Of(manager.Actor) is { IsAside: false });
+    public bool CanAskLate => singletons.Own.All(manager => MailboxFilter.Of(manager.Actor) is { IsBypassed: false });
 
     public bool IsProxyHolding => filters.All<ProxyFilter>().Any(proxy => proxy.AwaitsHandOver);
 
-    public bool SharesReplicator => filters.All<ReplicatorFilter>().Any() && members.Others().Any(other => other.Status == MemberStatus.Up);
+    public bool SharesReplicator =>
+        filters.All<ReplicatorFilter>().Any() && members.Others().Any(other => other.Status == MemberStatus.Up);
 
     public bool RemembersEntities => _remembersEntities;
 
@@ -87,9 +91,9 @@ internal sealed class LeavingNode(
     {
         _regions = [.. filters.All<RegionFilter>()];
         _regionRoles = [.. _regions.Where(region => region.ShardActors.Any()).Select(region => region.Relay.Role)];
-        foreach (var region in _regions.Where(region => !region.IsAside))
+        foreach (var region in _regions.Where(region => !region.IsBypassed))
             region.Relay.Arm();
-        foreach (var proxy in filters.All<ProxyFilter>().Where(proxy => !proxy.IsAside))
+        foreach (var proxy in filters.All<ProxyFilter>().Where(proxy => !proxy.IsBypassed))
             proxy.Relay.Arm();
     }
 
@@ -150,9 +154,9 @@ internal sealed class LeavingNode(
 
     private IEnumerable<Rank<Member>> RanksOf(string? role, Func<Member, bool> includes)
     {
-        var hosts = filters.All<NodeFilter>().SelectMany(node => node.Hosts).ToHashSet();
+        var homes = filters.All<NodeFilter>().SelectMany(node => node.Homes).ToHashSet();
         return members.WithRole(role).Where(includes).Order(Member.AgeOrdering)
-            .Select(member => new Rank<Member>(member, CourseOf(member), hosts.Contains(member)));
+            .Select(member => new Rank<Member>(member, CourseOf(member), homes.Contains(member)));
     }
 
     private MemberCourse CourseOf(Member member) => member.Status switch

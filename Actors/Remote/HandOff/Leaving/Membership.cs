@@ -7,7 +7,7 @@ namespace ActorUdp.Remote.HandOff;
 internal sealed class Membership(LocalNode local) : IOwnMember
 {
     private volatile Member[] _last = [];
-    private volatile bool _hasHurried;
+    private volatile bool _hasSpedUpGossip;
 
     public Cluster Cluster => field ??= Cluster.Get(local.System);
 
@@ -32,11 +32,12 @@ internal sealed class Membership(LocalNode local) : IOwnMember
 
     public bool IsExiting => Cluster.SelfMember.Status == MemberStatus.Exiting;
 
-    public bool HasHurried => _hasHurried;
+    public bool HasSpedUpGossip => _hasSpedUpGossip;
 
     public bool LeavesInOrder => IsUp || (HasLeft && !Cluster.IsTerminated);
 
-    public bool IsExitSeen => Others().All(other => other.Status != MemberStatus.Up || Cluster.State.SeenBy.Contains(other.Address));
+    public bool IsExitSeen =>
+        Others().All(other => other.Status != MemberStatus.Up || Cluster.State.SeenBy.Contains(other.Address));
 
     public AkkasLeaveTimes Times
     {
@@ -89,11 +90,13 @@ internal sealed class Membership(LocalNode local) : IOwnMember
     public ActorSelection Select(Address member, IEnumerable<string> path) =>
         local.System.ActorSelection(new RootActorPath(member) / path);
 
-    /// <summary>Sends this node's gossip to the members that haven't seen it, and to the leader. Each answers if it knows more.</summary>
+    /// <summary>
+    /// Sends this node's gossip to the members that haven't seen it, and to the leader. Each answers if it knows more.
+    /// </summary>
     /// <param name="withNews">Members that are about to change their own status.</param>
     public void Gossip(IEnumerable<Member> withNews)
     {
-        _hasHurried |= Leaves && !IsExiting;
+        _hasSpedUpGossip |= Leaves && !IsExiting;
         var state = Cluster.State;
         var daemon = local.System.ActorSelection(FailoverInternals.ClusterDaemon);
         var changing = withNews.ToHashSet();

@@ -40,7 +40,7 @@ internal sealed class ClaimRouter(
     {
         _now = now.Value;
         var route = link.Route;
-        var uid = route.State == RouteState.Plain ? ulong.MaxValue : route.IsConnected ? link.Connection.RemoteUid : 0;
+        var uid = route.State == RouteState.AkkaRemote ? ulong.MaxValue : route.IsConnected ? link.Connection.RemoteUid : 0;
         if (uid != _atAddress.Uid)
             _atAddress = (uid, now.Value);
         _givesUp = work.HasFlag(RouteWork.GiveUp);
@@ -54,7 +54,7 @@ internal sealed class ClaimRouter(
     /// <summary>Moves the messages of a peer that belong elsewhere. Called before its snapshot is published.</summary>
     public void MoveMessages(RemotePeer peer, MonotonicNanos now)
     {
-        var isPublished = peer.Snapshot.IsConnected && ReferenceEquals(peer.Snapshot.Terms, link.Connection.Terms);
+        var isPublished = peer.Snapshot.IsConnected && ReferenceEquals(peer.Snapshot.Parameters, link.Connection.Parameters);
         if (link.Route.IsConnected && !isPublished)
             EndFlows(peer);
         var before = peer.StandIn;
@@ -85,7 +85,7 @@ internal sealed class ClaimRouter(
     /// <summary>Tells a peer's queue how its messages for each process travel. Called before they leave.</summary>
     public void Decide(RemotePeer peer)
     {
-        var mayLeave = link.Route.IsConnected || link.Route.State == RouteState.Plain;
+        var mayLeave = link.Route.IsConnected || link.Route.State == RouteState.AkkaRemote;
         if (mayLeave && peer.OverflowQueue.Processes.Count > 0)
             peer.OverflowQueue.Processes.Decide(WayFrom(peer));
     }
@@ -103,13 +103,14 @@ internal sealed class ClaimRouter(
     // A method of its own, so that other turns allocate no closure.
     private Func<PeerProcess, ProcessWay> WayFrom(RemotePeer peer) => process => WayOf(peer, (Claimant)process);
 
-    private ProcessWay WayOf(RemotePeer peer, Claimant claimant) => WayRule.OfWaiting(FactsOf(peer.OverflowQueue.Processes, claimant));
+    private ProcessWay WayOf(RemotePeer peer, Claimant claimant) =>
+        WayRule.OfWaiting(FactsOf(peer.OverflowQueue.Processes, claimant));
 
     private WaitingFacts FactsOf(WaitingProcesses waiting, Claimant claimant)
     {
         if (_atAddress.Uid == claimant.Uid)
             return new() { HasAddress = true };
-        var otherAnswers = link.Route.State == RouteState.Plain || (link.Route.Responds && link.Connection.Epoch != 0);
+        var otherAnswers = link.Route.State == RouteState.AkkaRemote || (link.Route.Responds && link.Connection.Epoch != 0);
         var since = waiting.SinceOf(claimant) ?? _now;
         return new()
         {
@@ -122,14 +123,15 @@ internal sealed class ClaimRouter(
     }
 
     private bool IsOverdue(Claimant claimant, long since) =>
-        HasFailedFor(claimant) || _now - since >= (PrefersAddress(claimant) ? ClaimRule.DialPatience : ClaimRule.Grace);
+        HasFailedFor(claimant) || _now - since >= (PrefersAddress(claimant) ? ClaimRule.DialTimeout : ClaimRule.Grace);
 
     // A process that has answered the dial is about to be connected.
     private bool MayUseFlow(Claimant claimant, long since) =>
         link.Connection.AnsweredUid != claimant.Uid && _rule.Runs(claimant.Claim, since, _now);
 
     // An earlier failure may be from before the process started. Its connection has caused another dial.
-    private bool HasFailedFor(Claimant claimant) => _givesUp || (_hasFailed && _now - claimant.Connection?.AcceptedAt >= ClaimRule.Grace);
+    private bool HasFailedFor(Claimant claimant) =>
+        _givesUp || (_hasFailed && _now - claimant.Connection?.AcceptedAt >= ClaimRule.Grace);
 
     private bool HasNoAnswer(long waited)
     {
@@ -138,17 +140,19 @@ internal sealed class ClaimRouter(
 
         // A port that has accepted a connection may be a proxy's, so it only doubles the time.
         if (link.SecondPath.IsPortOpen)
-            return waited >= 2 * ClaimRule.DialPatience;
+            return waited >= 2 * ClaimRule.DialTimeout;
         var hasTriedTcp = link.Route.WasMissing || !local.HasTcp;
         var isRefused = hasTriedTcp && link.Waits.Unavailable is { IsRefusal: true };
-        return isRefused || waited >= ClaimRule.DialPatience;
+        return isRefused || waited >= ClaimRule.DialTimeout;
     }
 
     /// <summary>Whether the dial is likely to succeed late.</summary>
     private bool PrefersAddress(Claimant claimant) =>
         link.Route.State == RouteState.Settling || members?.Reserves(link.Peer) == true;
 
-    /// <summary>The process that gets the messages that only name the address: the first one, for as long as it is heard.</summary>
+    /// <summary>
+    /// The process that gets the messages that only name the address: the first one, for as long as it is heard.
+    /// </summary>
     private Claimant? ChooseStandIn(RemotePeer peer, long now)
     {
         var current = (Claimant?)peer.StandIn?.Process;
@@ -167,11 +171,14 @@ internal sealed class ClaimRouter(
         if (heard is not [var first, ..])
             return current;
         var isOverdue = current is not null || HasFailedFor(first);
-        var keepsPlace = ClaimRule.KeepsPlace(first.Claim, heard.Skip(1).Select(other => other.Since).DefaultIfEmpty(long.MinValue).Max());
+        var keepsPlace = ClaimRule.KeepsPlace(
+            first.Claim, heard.Skip(1).Select(other => other.Since).DefaultIfEmpty(long.MinValue).Max());
         return isOverdue && keepsPlace && MayUseFlow(first, _atAddress.Since) ? first : null;
     }
 
-    /// <summary>The dial has reached a process. From now on, it gets all its messages on this link, after those on its flow.</summary>
+    /// <summary>
+    /// The dial has reached a process. From now on, it gets all its messages on this link, after those on its flow.
+    /// </summary>
     private void EndFlows(RemotePeer peer)
     {
         foreach (var claimant in table.At(link.Peer).Where(claimant => claimant.Uid == _atAddress.Uid))

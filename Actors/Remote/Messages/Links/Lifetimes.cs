@@ -3,7 +3,9 @@ using ActorUdp.Endpoints;
 
 namespace ActorUdp.Remote.Messages;
 
-/// <summary>Finds out when the process at an address has started, so that it gets no answers for an earlier one. Thread-safe.</summary>
+/// <summary>
+/// Finds out when the process at an address has started, so that it gets no answers for an earlier one. Thread-safe.
+/// </summary>
 internal sealed class Lifetimes(LocalNode local, IPortChecker ports)
 {
     private const int MaximumRemembered = 1_000;
@@ -14,7 +16,7 @@ internal sealed class Lifetimes(LocalNode local, IPortChecker ports)
     public Lifetime OfNewProcess(RemotePeer peer, OutboundLink link)
     {
         var uid = link.Connection.RemoteUid;
-        var (after, closedAt) = (peer.AbsenceTimes.OnAllPaths, peer.AbsenceTimes.OnTcp);
+        var (after, closedAt) = (peer.NoProcessTimes.OnAllPaths, peer.NoProcessTimes.OnTcp);
         if ((LastProcessOf(peer, link) ?? _remembered.GetValueOrDefault(peer.Address)) is { } last)
             after = Math.Max(after, last.Uid == uid ? last.StartedAfter : last.HeardAt);
 

@@ -8,13 +8,14 @@ namespace ActorUdp.Remote.Messages;
 /// What the log says about peers. Nothing is repeated until it has changed. Only a peer's sender passes it.
 /// </summary>
 internal sealed class NodeReports(
-    LocalNode local, LifecycleEvents events, DepartedNodes departed, Quarantines quarantines, IMembers? members, ITestLinks? testLinks)
+    LocalNode local, LifecycleEvents events, DepartedNodes departed,
+    Quarantines quarantines, IMembers? members, ITestLinks? testLinks)
 {
     /// <summary>Why waiting messages are given up.</summary>
     public Rejection WhyGivenUp(RemotePeer peer, bool isRemovedMember) => true switch
     {
         _ when isRemovedMember => new(UnsentReason.NoAnswer, ReasonText.NodeRemoved) { IsKnown = true },
-        _ when HasShutDown(peer, within: local.Patience.Answer + local.Patience.Gate) =>
+        _ when HasShutDown(peer, within: local.Timeouts.Answer + local.Timeouts.Gate) =>
             new(UnsentReason.NoAnswer, ReasonText.NodeShutDown) { IsKnown = true },
         _ when peer.Reported.HasTlsFailed => new(UnsentReason.TlsFailed, ReasonText.NodeTlsFailed),
         _ when peer.Snapshot.Link!.Socket.AwaitsName =>
@@ -53,7 +54,8 @@ internal sealed class NodeReports(
                 peer.Reported.HasTlsFailed = true;
                 break;
             case ConnectionEventKind.Rejected
-                when happened.Reject == RejectReason.Refused && happened.Text != OutboundConnection.BlockedHere && !peer.Reported.IsQuarantinedThere
+                when happened.Reject == RejectReason.Refused && happened.Text != OutboundConnection.BlockedHere
+                    && !peer.Reported.IsQuarantinedThere
                     && (peer.Process is null || members?.Reserves(peer.Name) != true):
                 peer.Reported.IsQuarantinedThere = true;
                 if (testLinks?.Find(peer.Name) is { } link)
@@ -73,7 +75,7 @@ internal sealed class NodeReports(
 
         // A node that shuts down in order has stopped the recipients before.
         var isExpected = happened.Undelivered == UndeliveredReason.ClosedByPeer
-            && departed.HasLeft(LinkNameOf(peer), local.Patience.Gate);
+            && departed.HasLeft(LinkNameOf(peer), local.Timeouts.Gate);
         var losses = local.Services.Losses;
         if (isExpected)
             losses.Report(LogLevel.DebugLevel, problem, happened.Count);
@@ -103,7 +105,8 @@ internal sealed class NodeReports(
     {
         if (responds)
         {
-            local.Log.Info(peer.Reported.IsBlocked ? "{Node} responds over UDP again." : "Messages to {Node} use UDP.", peer.Address);
+            local.Log.Info(
+                peer.Reported.IsBlocked ? "{Node} responds over UDP again." : "Messages to {Node} use UDP.", peer.Address);
         }
         else if (!peer.Reported.IsBlocked)
         {
@@ -134,6 +137,6 @@ internal sealed class NodeReports(
     private Action QuarantineOf(RemotePeer peer, ulong uid) => () => events.OnQuarantinedBy(peer.Address, AkkaUid.In(uid));
 
     private bool HasShutDown(RemotePeer peer, long within) => departed.HasLeft(LinkNameOf(peer), within)
-        || (departed.Farewells.HasLeft(peer.Name, within)
+        || (departed.AnnouncedShutdowns.HasLeft(peer.Name, within)
             && peer.Snapshot.Link!.Waits.Unavailable is { Reason: UnavailableReason.Refused });
 }

@@ -1,6 +1,8 @@
 namespace ActorUdp.Remote.Messages;
 
-/// <summary>When a process that this node has connected to has started, and so which answers aren't for it. Thread-safe.</summary>
+/// <summary>
+/// When a process that this node has connected to has started, and so which answers aren't for it. Thread-safe.
+/// </summary>
 /// <param name="uid">The process.</param>
 /// <param name="startedAfter">A time at which it didn't run at its address yet.</param>
 /// <param name="answeredAt">When it has first answered there.</param>
@@ -52,7 +54,7 @@ internal sealed record LastProcess(ulong Uid, long StartedAfter, long HeardAt);
 /// The last times at which no process ran at a peer's address. Whoever has asked before has ended. Only the sender's turn sets
 /// them.
 /// </summary>
-internal sealed class AbsenceTimes
+internal sealed class NoProcessTimes
 {
     /// <summary>When no path led to a process.</summary>
     public long OnAllPaths { get; set => field = Math.Max(field, value); } = PeerSnapshot.Never;
@@ -67,7 +69,7 @@ internal sealed class AbsenceTimes
     /// Whether a node without ActorUdp may get an answer. Its process is unknown, and may only have been cut off. So an earlier
     /// question only loses its answer in the time for which Akka would have gated the address.
     /// </summary>
-    public bool AdmitsPlain(Asker asker, long toldAt, long gate) =>
+    public bool AdmitsOverAkkaRemote(Asker asker, long toldAt, long gate) =>
         asker.Uid == 0 && toldAt > Math.Max(Gated, OnTcp) && asker.StartedBy >= OnAllPaths
         && (asker.StartedBy >= OnTcp || toldAt - OnTcp > gate);
 }

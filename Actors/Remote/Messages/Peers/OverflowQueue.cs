@@ -61,7 +61,7 @@ internal sealed class OverflowQueue(
     {
         // The queue of Akka's own remoting has no limit, so a record that only waits for a turn has none either.
         var known = peer.Snapshot;
-        var isForced = known.IsPlain || (lane == LaneIds.Control && CountOf(lane) < ControlReserve);
+        var isForced = known.UsesAkkaRemote || (lane == LaneIds.Control && CountOf(lane) < ControlReserve);
         var shared = limits.Share(record);
         refusal = record.IsSystemMessage && known.RefusesSystemMessages
             ? new(UnsentReason.QueueFull, "too many system messages already wait for this node")
@@ -112,7 +112,9 @@ internal sealed class OverflowQueue(
         }
     }
 
-    /// <summary>Takes the records for some processes out, for another peer. Barriers are dropped, because they belong to a link.</summary>
+    /// <summary>
+    /// Takes the records for some processes out, for another peer. Barriers are dropped, because they belong to a link.
+    /// </summary>
     /// <param name="includes">Selects the processes. Null stands for records that only name the address.</param>
     public List<Waiting<OutboundWireRecord>> Take(Func<PeerProcess?, bool> includes)
     {
@@ -283,7 +285,7 @@ internal sealed class OverflowQueue(
         }
     }
 
-    protected override void SendPlain(in Waiting<OutboundWireRecord> waiting)
+    protected override void SendOverAkkaRemote(in Waiting<OutboundWireRecord> waiting)
     {
         var record = waiting.Message;
         if (WayOf(record) != ProcessWay.Address)
@@ -292,7 +294,7 @@ internal sealed class OverflowQueue(
             return;
         }
         if (record.Asker is { } asker
-            && !peer.AbsenceTimes.AdmitsPlain(asker, waiting.Since, local.Patience.Gate))
+            && !peer.NoProcessTimes.AdmitsOverAkkaRemote(asker, waiting.Since, local.Timeouts.Gate))
         {
             Drop(waiting, Rejection.AskerEnded);
             return;
@@ -368,7 +370,8 @@ internal sealed class OverflowQueue(
     }
 
     // A flow only leads to its own process.
-    private ProcessWay WayOf(in OutboundWireRecord record) => peer.Process is null ? Processes.WayOf(record.Process) : ProcessWay.Address;
+    private ProcessWay WayOf(in OutboundWireRecord record) =>
+        peer.Process is null ? Processes.WayOf(record.Process) : ProcessWay.Address;
 
     /// <summary>A message that can never be sent must not block its lane.</summary>
     private bool Drop(in Waiting<OutboundWireRecord> waiting, Rejection why)

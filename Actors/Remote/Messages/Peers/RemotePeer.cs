@@ -60,7 +60,7 @@ internal sealed class RemotePeer : KnownPeer
     public ReportedFacts Reported => Owner.Checked(_reported);
 
     /// <summary>Taken while a message is passed to Akka's own remoting, so that the question about the node follows it.</summary>
-    public Lock PlainLock { get; } = new();
+    public Lock AkkaRemoteLock { get; } = new();
 
     /// <summary>
     /// Taken while a record begins to wait, and while waiting ones move to another peer. So none overtakes those that move.
@@ -93,7 +93,7 @@ internal sealed class RemotePeer : KnownPeer
             var known = Snapshot;
             if (known.IsConnected)
                 return known.IsSilent;
-            return known is { IsPlain: false, Link.Waits.Unavailable: not null } && Now - known.WaitedAt < Recently;
+            return known is { UsesAkkaRemote: false, Link.Waits.Unavailable: not null } && Now - known.WaitedAt < Recently;
         }
     }
 
@@ -123,13 +123,16 @@ internal sealed class RemotePeer : KnownPeer
 
         // The address of a flow is validated, so it needs no limits.
         var introducer = Process is null ? Introducer : null;
-        _local.Outbound.Dial(Process?.Alias ?? Name, introducer, keeps: false, (link, now) => LinkPeers.Of(link).Adopt(this, since, now));
+        _local.Outbound.Dial(
+            Process?.Alias ?? Name, introducer, keeps: false, (link, now) => LinkPeers.Of(link).Adopt(this, since, now));
         Interlocked.MemoryBarrier();
         if (_isRequested)
             Request();
     }
 
-    /// <summary>The application names the node, too. Another thread may be about to create its link in <see cref="Dial"/>.</summary>
+    /// <summary>
+    /// The application names the node, too. Another thread may be about to create its link in <see cref="Dial"/>.
+    /// </summary>
     public void Request()
     {
         _isRequested = true;
@@ -178,7 +181,10 @@ internal sealed class RemotePeer : KnownPeer
         var known = Snapshot;
         var waits = HasUnserialized || HasWaiting;
         if (!known.IsConnected)
-            return waits && (known.IsPlain || Array.Exists(Dialers, dialer => dialer.Connection.HeardAt.Value >= Now - Recently));
+        {
+            return waits
+                && (known.UsesAkkaRemote || Array.Exists(Dialers, dialer => dialer.Connection.HeardAt.Value >= Now - Recently));
+        }
         if (known is not { Responds: true, Link: { Connection.State: OutboundState.Established } link })
             return false;
         return includes(link) && (waits || !link.Connection.IsDrained);

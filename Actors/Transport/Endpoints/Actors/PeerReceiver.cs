@@ -4,11 +4,13 @@ using ActorUdp.Sockets;
 
 namespace ActorUdp.Endpoints;
 
-/// <summary>The actor that receives from one peer. The supervisor starts it when the listener has accepted a connection.</summary>
+/// <summary>
+/// The actor that receives from one peer. The supervisor starts it when the listener has accepted a connection.
+/// </summary>
 /// <remarks>
 /// <para>
-/// <b>What wakes it:</b> the <see cref="DatagramRouter"/>, which has put datagrams into the queue of its <see cref="InboundLink"/>;
-/// a repeated Hello; a timeout; or a lane that has room again. Its mailbox only gets these wake-ups.
+/// <b>What wakes it:</b> the <see cref="DatagramRouter"/>, which has put datagrams into the queue of its
+/// <see cref="InboundLink"/>; a repeated Hello; a timeout; or a lane that has room again. Its mailbox only gets these wake-ups.
 /// </para>
 /// <para><b>What it owns:</b> the connection, with the parts of messages that have arrived.</para>
 /// <para>
@@ -105,19 +107,19 @@ internal sealed class PeerReceiver(
     /// <summary>Returns true if datagrams may be left when the turn's time is over.</summary>
     private bool Receive(InboundConnection connection, MonotonicNanos now)
     {
-        var trains = 0;
+        var batches = 0;
         while (!messages.IsExhausted)
         {
             if (!_link.Inbox.TryNext(out var datagram, out var path))
                 return false;
             Services.Counters.Count(connection.OnDatagram(new(datagram, now, path)));
-            var isInTrain = _link.Inbox.IsInTrain;
-            if (connection.HasNews || !isInTrain)
+            var isInBatch = _link.Inbox.IsInBatch;
+            if (connection.HasNews || !isInBatch)
                 messages.PassOn();
-            if (isInTrain)
+            if (isInBatch)
                 continue;
-            trains++;
-            if (IsLong(trains, now))
+            batches++;
+            if (IsLong(batches, now))
                 break;
         }
         return true;
@@ -165,8 +167,8 @@ internal sealed class PeerReceiver(
         messages.OnEnded();
         if (reason == CloseReason.Shutdown && !_link.IsWebSocket)
         {
-            messages.OnFarewell();
-            outbound.OnFarewell(_link);
+            messages.OnDialerShutdown();
+            outbound.OnDialerShutdown(_link);
         }
         Services.Publish(new PeerLeft(_link.Peer, reason));
     }

@@ -15,7 +15,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     private readonly InboundLinks _links;
     private ArrivalPath? _welcomeRequest;
     private InboundEvent? _nextEvent;
-    private SocketBudget.Seat _seat;
+    private SocketBudget.Usage _budgetUsage;
     private long _heardAt = long.MinValue / 2;
     private long _succeededAt = long.MinValue;
     private int _stuckSenders;
@@ -34,7 +34,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
         AcceptedAt = services.Clock.Now.Value;
         Host = HostCounts.HostOf(Path.Source);
         Introducer = new Introducer(Host, Peer, links.Introductions, services.Settings);
-        IsWebSocket = Path.Socket is StreamSocket { IsWebSocket: true };
+        IsWebSocket = Path.Socket is TcpDatagramSocket { IsWebSocket: true };
 
         // An encrypted Welcome is a part of the handshake.
         _welcomeRequest = connection.Peer.IsEncrypted ? null : Path;
@@ -66,10 +66,14 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     /// <summary>The validated path to the peer, which acknowledgements take.</summary>
     public ArrivalPath Path { get; private set; }
 
-    /// <summary>Whether it arrives on a flow that the peer has opened. One that began on a flow of this node may have moved.</summary>
+    /// <summary>
+    /// Whether it arrives on a flow that the peer has opened. One that began on a flow of this node may have moved.
+    /// </summary>
     public bool HasOwnFlow => Alias is not null && (!Connection.Peer.IsOverFlow || Path.Socket is ListenerSocket);
 
-    /// <summary>Whether a sender uses the flow over UDP, and its datagrams don't arrive. Only the dialer can open TCP instead.</summary>
+    /// <summary>
+    /// Whether a sender uses the flow over UDP, and its datagrams don't arrive. Only the dialer can open TCP instead.
+    /// </summary>
     public bool IsFlowStuck => Volatile.Read(ref _stuckSenders) > 0 && !Path.IsTcp;
 
     /// <summary>Whether datagrams still arrive. A peer that crashes or dials again leaves a silent connection.</summary>
@@ -119,7 +123,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     public static PeerAddress NameOf(InboundConnection connection) => connection.ValidatedPath switch
     {
         ArrivalPath { Gateway: { } gateway } => gateway,
-        ArrivalPath { Socket: StreamSocket { IsWebSocket: true } } => PeerAddress.Unadvertised(connection.LocalConnectionId),
+        ArrivalPath { Socket: TcpDatagramSocket { IsWebSocket: true } } => PeerAddress.Unadvertised(connection.LocalConnectionId),
         _ => NameOf(connection.Peer, connection.LocalConnectionId),
     };
 
@@ -139,7 +143,9 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     /// <summary>Returns the destination of the requested Welcome and clears the request; null if there is none.</summary>
     public ArrivalPath? TakeWelcomeRequest() => Interlocked.Exchange(ref _welcomeRequest, null);
 
-    /// <summary>Calls an action when Akka's messages in the datagrams so far are delivered, or when the link is removed.</summary>
+    /// <summary>
+    /// Calls an action when Akka's messages in the datagrams so far are delivered, or when the link is removed.
+    /// </summary>
     public void AfterDelivery(Action delivered)
     {
         LazyInitializer.EnsureInitialized(ref _afterDelivery).Enqueue(delivered);
@@ -175,7 +181,9 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     /// <summary>A message for the application has arrived. Called by the receiver actor.</summary>
     public void OnHeard() => Volatile.Write(ref _heardAt, Services.Clock.Now.Value);
 
-    /// <summary>Lets other threads see what the connection has learned from its datagrams. Called by the receiver actor.</summary>
+    /// <summary>
+    /// Lets other threads see what the connection has learned from its datagrams. Called by the receiver actor.
+    /// </summary>
     /// <returns>Whether the path has changed.</returns>
     public bool Publish()
     {
@@ -189,7 +197,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     /// <summary>Finds what the next acknowledgement says about the socket. Called by the receiver actor.</summary>
     public void UpdateBudget(MonotonicNanos now)
     {
-        var budget = (Path.Socket as ListenerSocket)?.ShareOf(ref _seat, Connection.IsTransferring, now);
+        var budget = (Path.Socket as ListenerSocket)?.ShareOf(ref _budgetUsage, Connection.IsTransferring, now);
 
         // The connection may have moved to a socket of its own, or to TCP. Its last share then ends.
         if (budget is null && Connection.Budget is { } last)
@@ -197,7 +205,9 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
         Connection.Budget = budget;
     }
 
-    /// <summary>The next event of the connection, which stays until <see cref="TakeEvent"/>. Called by the receiver actor.</summary>
+    /// <summary>
+    /// The next event of the connection, which stays until <see cref="TakeEvent"/>. Called by the receiver actor.
+    /// </summary>
     public InboundEvent? PeekEvent()
     {
         if (_nextEvent is null && Connection.PollEvent(out var next))

@@ -23,7 +23,7 @@ internal interface IAkkaLink
     bool MayBeClient { get; }
 
     /// <summary>Whether the node has a connection to Akka's own remoting, and may lack ActorUdp. Any thread.</summary>
-    bool MayBePlain { get; }
+    bool MayUseAkkaRemote { get; }
 
     /// <summary>When it needs a turn although nothing has happened, or <see cref="Deadline.Never"/>.</summary>
     long NextTimeout { get; }
@@ -37,10 +37,15 @@ internal interface IAkkaLink
 
     void OnEvent(in ConnectionEvent happened);
 
-    /// <summary>A process that this node has blocked has answered a dial. Called for each answer, also without an event.</summary>
+    /// <summary>
+    /// A process that this node has blocked has answered a dial. Called for each answer, also without an event.
+    /// </summary>
     void OnBlockedProcessAnswered();
 
-    /// <summary>Sends messages again that no process has received, and takes them out of the list. See <see cref="OutboundConnection.TakesBack"/>.</summary>
+    /// <summary>
+    /// Sends messages again that no process has received, and takes them out of the list. See
+    /// <see cref="OutboundConnection.TakesBack"/>.
+    /// </summary>
     void SendAgain(List<(int Lane, byte[] Message)> unread);
 
     /// <summary>The link is removed.</summary>

@@ -61,7 +61,8 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
                 OnUndelivered(happened);
                 break;
             case ConnectionEventKind.Watermark:
-                Publish(new Watermark(Peer, ChannelKinds.Of(happened.Lane), happened.IsHighWatermark ? WatermarkLevel.High : WatermarkLevel.Low));
+                Publish(new Watermark(
+                    Peer, ChannelKinds.Of(happened.Lane), happened.IsHighWatermark ? WatermarkLevel.High : WatermarkLevel.Low));
                 break;
             case ConnectionEventKind.ClosedByPeer:
                 HasShutDown = happened.Close == CloseReason.Shutdown;
@@ -82,7 +83,7 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
             refused.Add(link.Peer, link.IsRequested, TextOf(rejected), rejected.Reject);
     }
 
-    /// <summary>Called after each turn. A relapse isn't worth another warning.</summary>
+    /// <summary>Called after each turn. A repeated failure isn't worth another warning.</summary>
     public void NoteLostBatches()
     {
         if (link.Connection.Batches is not { } batches || batches.AreLost == (batches == _reportedBatches))
@@ -93,7 +94,7 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
             link.Services.Log.Info("Datagrams to {Node} leave in batches again.", Peer.HostAndPort);
             return;
         }
-        var level = batches.IsRelapse ? LogLevel.InfoLevel : LogLevel.WarningLevel;
+        var level = batches.HasFailedAgain ? LogLevel.InfoLevel : LogLevel.WarningLevel;
         link.Services.Log.Log(level, null, ReasonText.OfBatches(Peer.HostAndPort));
     }
 
@@ -112,7 +113,10 @@ internal sealed class PeerEvents(OutboundLink link, InboundLinks inbound, Refuse
 
     /// <param name="refusal">Why datagrams are refused; null: nobody listens.</param>
     public void SetRefused(Refusal? refusal) => link.Waits.SetUnavailable(
-        new(Peer, refusal?.Reason ?? UnavailableReason.Refused, refusal?.Text ?? ReasonText.Of(UnavailableReason.Refused, link.Label)));
+        new(
+            Peer,
+            refusal?.Reason ?? UnavailableReason.Refused,
+            refusal?.Text ?? ReasonText.Of(UnavailableReason.Refused, link.Label)));
 
     private string TextOf(in ConnectionEvent rejected) => rejected.Text switch
     {

@@ -14,8 +14,8 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
     // Where the peer has answered a probe, until the sender's socket uses that address.
     private Resolved? _answered;
 
-    // A hint that doesn't lead to its process: another one answers there, or the peer answers only elsewhere.
-    private volatile Hint? _falseHint;
+    // An address hint that doesn't lead to its process: another one answers there, or the peer answers only elsewhere.
+    private volatile AddressHint? _falseHint;
     private volatile bool _hasSmallMtu;
 
     public bool HasHostName => link.Peer.UnixPath is null && !IPAddress.TryParse(link.Peer.Host, out _);
@@ -27,8 +27,8 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
     public bool HasSmallMtu => _hasSmallMtu;
 
     /// <summary>
-    /// Whether datagrams leave from the listener's socket. Other hosts can name any number of peers, which must not use up the file
-    /// descriptors.
+    /// Whether datagrams leave from the listener's socket. Other hosts can name any number of peers, which must not use up the
+    /// file descriptors.
     /// </summary>
     public bool SharesSocket => IsSharingChosen || link.DialLimits.IsForeign;
 
@@ -38,23 +38,23 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
 
     /// <summary>
     /// Where the process is that has connected last and advertises the peer's address; null if there is none. Name servers return
-    /// the old address of a restarted node for a while, and with Akka's own remoting it gets its answers nevertheless. Whoever can
-    /// connect to a node of Akka is trusted anyway. The users of channels aren't.
+    /// the old address of a restarted node for a while, and with Akka's own remoting it gets its answers nevertheless. Whoever
+    /// can connect to a node of Akka is trusted anyway. The users of channels aren't.
     /// </summary>
-    public Hint? FindHint()
+    public AddressHint? FindHint()
     {
         if (link.Services.Remoting is null)
             return null;
         var dialer = Array.Find(inbound.DialersAt(link.Peer), GivesHint);
-        return dialer is null ? null : new Hint(HostOf(dialer), dialer.Connection.Peer.Uid);
+        return dialer is null ? null : new AddressHint(HostOf(dialer), dialer.Connection.Peer.Uid);
     }
 
     /// <summary>The same, unless it has proved false. Behind a NAT, a peer doesn't listen where it connects from.</summary>
-    public Hint? FindUsefulHint() => FindHint() is { } hint && hint != _falseHint ? hint : null;
+    public AddressHint? FindUsefulHint() => FindHint() is { } hint && hint != _falseHint ? hint : null;
 
     /// <summary>Another process has answered at the current address.</summary>
     /// <param name="hint">Where that address comes from; null: from the name.</param>
-    public void OnMisdirected(Hint? hint) => _falseHint = hint;
+    public void OnMisdirected(AddressHint? hint) => _falseHint = hint;
 
     /// <summary>The system has refused a datagram that is no larger than a Hello.</summary>
     public void OnHelloTooLarge() => _hasSmallMtu = true;
@@ -63,7 +63,7 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
     public Resolved? TakeAnswered() => Interlocked.Exchange(ref _answered, null);
 
     /// <inheritdoc cref="HostNames.Resolve"/>
-    public Task<Resolved> ResolveAsync(IPAddress? current, bool avoidsCurrent, Hint? hint = null) =>
+    public Task<Resolved> ResolveAsync(IPAddress? current, bool avoidsCurrent, AddressHint? hint = null) =>
         HostNames.Resolve(link.Services.Environment.Network, listener.NameFamily, link.Peer, current, avoidsCurrent, hint);
 
     /// <summary>
@@ -71,7 +71,9 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
     /// without a hostname. The application means this machine with it, and a received message means the machine of its sender.
     /// </summary>
     /// <param name="endPoint">The peer's address, or that of its host name.</param>
-    /// <returns>Null if only received messages name the peer, and their connections have ended or use Akka's own remoting.</returns>
+    /// <returns>
+    /// Null if only received messages name the peer, and their connections have ended or use Akka's own remoting.
+    /// </returns>
     public IPEndPoint? DestinationOf(IPEndPoint endPoint)
     {
         if (endPoint is UnixEndPoint || !AdvertisedAddress.IsAny(endPoint.Address))
@@ -94,7 +96,9 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
     }
 
     /// <summary>Whether the peer responds over UDP. Not on the transport's thread, because sockets call listeners.</summary>
-    /// <param name="addresses">How many addresses are asked in turn: the one that it has connected from, and those of its name.</param>
+    /// <param name="addresses">
+    /// How many addresses are asked in turn: the one that it has connected from, and those of its name.
+    /// </param>
     /// <param name="uid">The process that must answer; 0: any.</param>
     public async Task<bool> RespondsAsync(int addresses, ulong uid = 0)
     {
@@ -167,7 +171,8 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
 
     private async Task<ulong> ProbeAsync(IDatagramSocket socket, SocketAddress to, Task? refused)
     {
-        var (uid, error) = await sockets.ProbeAsync(link.Peer, socket, to, link.Connection.MinimumRtt, refused).ConfigureAwait(false);
+        var (uid, error) = await sockets.ProbeAsync(link.Peer, socket, to, link.Connection.MinimumRtt, refused)
+            .ConfigureAwait(false);
         _hasSmallMtu = error == SocketError.MessageSize;
         return uid;
     }
