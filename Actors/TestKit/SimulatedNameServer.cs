@@ -8,6 +8,9 @@ namespace ActorUdp.TestKit;
 /// <summary>The name server of a <see cref="SimulatedNetwork"/>. By default, it knows each node at once. Thread-safe.</summary>
 public sealed class SimulatedNameServer
 {
+    // Nodes that a test creates one after another start at the same virtual time. So a name is only missing after that instant.
+    private static readonly TimeSpan _nextInstant = TimeSpan.FromTicks(1);
+
     private readonly Fabric _fabric;
 
     // Null: the name is unknown.
@@ -51,15 +54,17 @@ public sealed class SimulatedNameServer
             _wrong.Remove(name);
     }
 
-    /// <summary>Reports the result after the delay. Without one, that happens within this call.</summary>
+    /// <summary>Reports the result after the delay. Without one, a name that exists is answered within this call.</summary>
     internal void Begin(string name, SimulatedHost asker, LookupResult report)
     {
         if (name.Equals("localhost", StringComparison.OrdinalIgnoreCase))
             report([asker.Address], failure: null);
-        else if (Delay == TimeSpan.Zero)
-            Answer(null);
-        else
+        else if (Delay > TimeSpan.Zero)
             _fabric.Timers.CreateTimer(Answer, null, Delay, Timeout.InfiniteTimeSpan);
+        else if (_fabric.FindHost(name) is null)
+            _fabric.Timers.CreateTimer(Answer, null, _nextInstant, Timeout.InfiniteTimeSpan);
+        else
+            Answer(null);
 
         void Answer(object? none)
         {
