@@ -14,6 +14,8 @@ namespace ActorUdp.Workbench.Bench.Rates;
 /// </summary>
 public sealed class Timetable
 {
+    private const int BurstsPerSecond = 1_000;
+
     private static volatile Timetable? _expected;
 
     private readonly TaskCompletionSource _complete = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -28,19 +30,15 @@ public sealed class Timetable
         (_start, _rate, _count) = ((long)command["start"]!, (long)command["rate"]!, (long)command["count"]!);
 
     /// <summary>Sends each message when it is due, or as soon as possible after that.</summary>
-    public static Task SendAsync(JsonObject command, Action send) => Task.Factory.StartNew(
-        () =>
-        {
-            var table = new Timetable(command);
-            for (var message = 0L; message < table._count; message++)
-            {
-                PreciseSleep.Until(table.DueAt(message));
-                send();
-            }
-        },
-        CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+    public static Task SendAsync(JsonObject command, Action send)
+    {
+        var table = new Timetable(command);
+        return table.CallAsync(table.DueAt, send);
+    }
 
-    /// <summary>Sends each request when it is due.</summary>
+    /// <summary>
+    /// Makes requests in small bursts, as a web server does: those of each millisecond start together, on the thread pool.
+    /// </summary>
     /// <param name="command">The timetable.</param>
     /// <param name="ask">Sends the request with this number.</param>
     /// <returns>The <see cref="LatencyFigures"/> of the answers.</returns>
@@ -48,16 +46,16 @@ public sealed class Timetable
     {
         var table = new Timetable(command);
         var requests = new List<Task<TimeSpan>>((int)table._count);
-        await SendAsync(command, () => requests.Add(TimeAsync(requests.Count))).ConfigureAwait(false);
+        await table.CallAsync(table.BurstAt, () => requests.Add(Start(requests.Count))).ConfigureAwait(false);
         foreach (var request in requests)
             table._times.Record((long)(await request.ConfigureAwait(false)).TotalNanoseconds);
         return (JsonObject)JsonSerializer.SerializeToNode(LatencyFigures.Of(table._times, table._count))!;
 
-        async Task<TimeSpan> TimeAsync(int number)
+        Task<TimeSpan> Start(int number) => Task.Run(async () =>
         {
             await ask(number).ConfigureAwait(false);
-            return Stopwatch.GetElapsedTime(table.DueAt(number));
-        }
+            return Stopwatch.GetElapsedTime(table.BurstAt(number));
+        });
     }
 
     /// <summary>Makes this process expect a run. Its messages are counted by <see cref="Arrive"/>.</summary>
@@ -83,5 +81,18 @@ public sealed class Timetable
         table._complete.SetResult();
     }
 
+    private Task CallAsync(Func<long, long> timeOf, Action send) => Task.Factory.StartNew(
+        () =>
+        {
+            for (var message = 0L; message < _count; message++)
+            {
+                PreciseSleep.Until(timeOf(message));
+                send();
+            }
+        },
+        CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
     private long DueAt(long message) => _start + (message * Stopwatch.Frequency / _rate);
+
+    private long BurstAt(long message) => _start + (message * BurstsPerSecond / _rate * Stopwatch.Frequency / BurstsPerSecond);
 }
