@@ -16,7 +16,7 @@ internal sealed class NodeStatus(ActorSystem system)
     /// <summary>The page shows at most this many peers.</summary>
     public const int MaximumPeers = 1000;
 
-    private const string WebSocket = "WebSocket", PlainPath = "Akka.Remote";
+    private const string WebSocket = "WebSocket", AkkaRemotePath = "Akka.Remote";
 
     public RecentEvents Events { get; } = new(system);
 
@@ -65,7 +65,7 @@ internal sealed class NodeStatus(ActorSystem system)
         var rows = Rows(transport);
         json.WriteNumber("peerCount", rows.Length);
         json.WriteNumber("connected", rows.Count(row => row.State == "connected"));
-        json.WriteNumber("connectedPlain", rows.Count(row => row is { State: "connected", Path: PlainPath }));
+        json.WriteNumber("connectedPlain", rows.Count(row => row is { State: "connected", Path: AkkaRemotePath }));
         WriteRows(json, rows);
         return buffer.WrittenMemory;
     }
@@ -134,7 +134,7 @@ internal sealed class NodeStatus(ActorSystem system)
 
     private IEnumerable<Row> Rows(TransportCore core)
     {
-        HashSet<PeerAddress> plain = [.. core.Services.Remoting?.PlainPeers ?? []];
+        HashSet<PeerAddress> overAkkaRemote = [.. core.Services.Remoting?.AkkaRemotePeers ?? []];
         var inbound = core.Inbound.ToLookup(link => link.Peer);
         var outbound = core.Outbound;
         var issuers = core.Security.Issuers();
@@ -143,7 +143,7 @@ internal sealed class NodeStatus(ActorSystem system)
         // A process that is reached over its own flow has a further link. The one that works stands for the address.
         var shown = outbound.GroupBy(link => link.Name)
             .Select(links => links.MinBy(link => (link.Connection.State != OutboundState.Established, link.Peer != link.Name))!);
-        foreach (var link in shown.Where(link => !plain.Contains(link.Name)))
+        foreach (var link in shown.Where(link => !overAkkaRemote.Contains(link.Name)))
         {
             var stats = link.Connection.Stats;
             InboundLink[] dialed = [.. inbound[link.Name]];
@@ -175,7 +175,7 @@ internal sealed class NodeStatus(ActorSystem system)
         }
 
         // These send to this node, which doesn't send to them.
-        HashSet<PeerAddress> known = [.. outbound.Select(link => link.Name), .. plain];
+        HashSet<PeerAddress> known = [.. outbound.Select(link => link.Name), .. overAkkaRemote];
         foreach (var links in inbound.Where(links => !known.Contains(links.Key)))
         {
             var first = links.First();
@@ -193,10 +193,10 @@ internal sealed class NodeStatus(ActorSystem system)
         // ActorUdp doesn't see the traffic of these, and only Akka notices their silence.
         var members = core.Services.Remoting?.Members ?? [];
         var silent = members.Where(member => member.IsUnreachable).Select(member => member.Address).ToHashSet();
-        foreach (var peer in plain.Union(overTcp.Where(peer => !known.Contains(peer) && !inbound.Contains(peer))))
+        foreach (var peer in overAkkaRemote.Union(overTcp.Where(peer => !known.Contains(peer) && !inbound.Contains(peer))))
         {
             var state = silent.Contains(peer.HostAndPort) ? "unreachable" : "connected";
-            yield return new Row { Address = peer.HostAndPort, State = state, Path = PlainPath, Tls = TlsOf(peer) };
+            yield return new Row { Address = peer.HostAndPort, State = state, Path = AkkaRemotePath, Tls = TlsOf(peer) };
         }
     }
 
@@ -212,7 +212,7 @@ internal sealed class NodeStatus(ActorSystem system)
 
     private static string PathOf(InboundLink link) => link.Path switch
     {
-        { Socket: StreamSocket { IsWebSocket: true } } => WebSocket,
+        { Socket: TcpDatagramSocket { IsWebSocket: true } } => WebSocket,
         { IsTcp: true } => "TCP",
         { Source.Family: AddressFamily.Unix } => "unix",
         _ => "UDP",

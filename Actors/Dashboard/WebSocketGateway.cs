@@ -69,12 +69,12 @@ internal sealed class WebSocketGateway(Func<ActorSystem> system, CancellationTok
 
     private async Task Receive(HttpContext context, TransportCore core, SocketAddress remote, ulong host)
     {
-        StreamSocket path;
+        TcpDatagramSocket path;
         try
         {
             var socket = await context.WebSockets.AcceptWebSocketAsync(WebSocketDialer.Subprotocol).ConfigureAwait(false);
             var stream = WebSocketStream.Create(socket, WebSocketMessageType.Binary, WebSocketDialer.CloseTimeout);
-            path = new StreamSocket(
+            path = new TcpDatagramSocket(
                 stream, remote, core.Buffers.Pool, core.Services.Environment.Time,
                 core.Services.Settings.HandshakeTimeout, core.Services.Settings.IdleTimeout);
         }
@@ -88,7 +88,7 @@ internal sealed class WebSocketGateway(Func<ActorSystem> system, CancellationTok
     }
 
     /// <summary>Sends the messages that wait for the program at the other end, and closes the connection.</summary>
-    private static async Task End(TransportCore core, StreamSocket path)
+    private static async Task End(TransportCore core, TcpDatagramSocket path)
     {
         await Task.WhenAll(core.Outbound.Where(link => core.Inbound.PathTo(link.Peer)?.Socket == path).Select(
             link => link.Close(CloseReason.Shutdown))).ConfigureAwait(false);

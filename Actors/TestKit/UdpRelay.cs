@@ -34,8 +34,8 @@ public sealed class UdpRelay : IDisposable, IDeadlineTarget
     private readonly Link<Client> _toNode;
     private readonly Link<Client> _fromNode;
     private readonly Dictionary<SocketAddress, Client> _clients = [];
-    private readonly List<byte[]> _train = [];
-    private readonly byte[] _buffer = new byte[IDatagramSocket.MaximumTrain];
+    private readonly List<byte[]> _batch = [];
+    private readonly byte[] _buffer = new byte[IDatagramSocket.MaximumBatch];
     private IPEndPoint? _node;
     private SocketAddress? _nodeAddress;
 
@@ -110,7 +110,7 @@ public sealed class UdpRelay : IDisposable, IDeadlineTarget
     public LinkCounters TrafficFromNode => CountersOf(_fromNode);
 
     /// <summary>How often several datagrams were sent with one system call.</summary>
-    internal long Trains { get; private set; }
+    internal long Batches { get; private set; }
 
     /// <summary>Closes the relay's ports.</summary>
     public void Dispose()
@@ -148,7 +148,7 @@ public sealed class UdpRelay : IDisposable, IDeadlineTarget
     }
 
     private UdpSocket NewSocket(int port) =>
-        UdpSocket.Bind(new IPEndPoint(IPAddress.Loopback, port), _buffers, IDatagramSocket.MaximumTrain);
+        UdpSocket.Bind(new IPEndPoint(IPAddress.Loopback, port), _buffers, IDatagramSocket.MaximumBatch);
 
     private void SetDeadline()
     {
@@ -221,43 +221,43 @@ public sealed class UdpRelay : IDisposable, IDeadlineTarget
         Client? receiver = null;
         while (link.TryReceive(now, out var datagram, out var client))
         {
-            if (_train.Count > 0 && !(client == receiver && FitsTrain(datagram)))
+            if (_batch.Count > 0 && !(client == receiver && FitsBatch(datagram)))
                 Send(link, receiver!);
             receiver = client;
-            _train.Add(datagram);
+            _batch.Add(datagram);
         }
-        if (_train.Count > 0)
+        if (_batch.Count > 0)
             Send(link, receiver!);
     }
 
     /// <summary>The datagrams of a batch have the same size. Only the last one may be shorter.</summary>
-    private bool FitsTrain(byte[] datagram)
+    private bool FitsBatch(byte[] datagram)
     {
-        var segment = _train[0].Length;
-        return datagram.Length > 0 && datagram.Length <= segment && _train[^1].Length == segment
-            && _train.Count < IDatagramSocket.MaximumTrainSegments
-            && (_train.Count + 1) * segment <= IDatagramSocket.MaximumTrain;
+        var segment = _batch[0].Length;
+        return datagram.Length > 0 && datagram.Length <= segment && _batch[^1].Length == segment
+            && _batch.Count < IDatagramSocket.MaximumBatchSegments
+            && (_batch.Count + 1) * segment <= IDatagramSocket.MaximumBatch;
     }
 
     /// <summary>Sends the batch. Datagrams that the system refuses are lost, as on any link.</summary>
     private void Send(Link<Client> link, Client client)
     {
         (var socket, var to) = link == _toNode ? (client.Socket, _nodeAddress) : (_front, client.Address);
-        ReadOnlySpan<byte> bytes = _train[0];
-        if (_train.Count > 1)
+        ReadOnlySpan<byte> bytes = _batch[0];
+        if (_batch.Count > 1)
         {
             var length = 0;
-            foreach (var datagram in _train)
+            foreach (var datagram in _batch)
             {
                 datagram.CopyTo(_buffer, length);
                 length += datagram.Length;
             }
             bytes = _buffer.AsSpan(0, length);
-            Trains++;
+            Batches++;
         }
         if (to is not null)
-            socket.SendTrain(bytes, Math.Max(1, _train[0].Length), to, out _);
-        _train.Clear();
+            socket.SendBatch(bytes, Math.Max(1, _batch[0].Length), to, out _);
+        _batch.Clear();
     }
 
     /// <summary>A peer, and the socket that represents it at the node.</summary>

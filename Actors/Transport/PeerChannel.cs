@@ -166,7 +166,7 @@ public sealed class PeerChannel
         payload.Length >= PayloadCompressor.MinimumLength
         && _channel != ChannelKinds.UnreliableLane
         && link.Connection is { Refusal: null } connection
-        && connection.Terms.Allows(Features.Compression);
+        && connection.Parameters.Allows(Features.Compression);
 
     /// <param name="payload">The payload.</param>
     /// <param name="owned">The same payload if it never changes; otherwise empty.</param>

@@ -114,7 +114,8 @@ public sealed class DatabaseSpec : NetworkSpec
         await Until(diary.Ask("x"));
 
         Assert.Equal(["x"], _database.Events("diary"));
-        Assert.Contains("akka.persistence.journal.inmem, which loses it", Assert.Single(Network.Warnings), StringComparison.Ordinal);
+        Assert.Contains(
+            "akka.persistence.journal.inmem, which loses it", Assert.Single(Network.Warnings), StringComparison.Ordinal);
     }
 
     private async Task<IActorRef> Open(string name, string settings = Settings)

@@ -72,5 +72,6 @@ public sealed class LeaseSpec : NetworkSpec
     }
 
     private Lease LeaseOf(string node) =>
-        LeaseProvider.Get(Start(node, akka => akka.AddHocon(Settings, HoconAddMode.Prepend)).System).GetLease("job", "lease", node);
+        LeaseProvider.Get(Start(node, akka => akka.AddHocon(Settings, HoconAddMode.Prepend)).System)
+            .GetLease("job", "lease", node);
 }

@@ -21,13 +21,15 @@ public sealed class VerdictSpec
         Assert.Equal(differ ? ComparisonVerdict.Worse : ComparisonVerdict.NoDifference, VerdictOf(higher, lower));
         Assert.Equal(differ ? ComparisonVerdict.Better : ComparisonVerdict.NoDifference, VerdictOf(lower, higher));
 
-        ComparisonVerdict VerdictOf(double[] own, double[] reference) => new ComparisonCell(default, outcome, "", own, reference).Verdict;
+        ComparisonVerdict VerdictOf(double[] own, double[] reference) =>
+            new ComparisonCell(default, outcome, "", own, reference).Verdict;
     }
 
     [Theory]
     [InlineData(new double[] { 20, 20, 0 }, new double[] { 0, 0, 0 }, "worse in 2 of 3 seeds", ComparisonVerdict.Worse)]
     [InlineData(new double[] { 0, 0, 0 }, new double[] { 0, 214, 0 }, "better in 1 of 3 seeds", ComparisonVerdict.Better)]
-    [InlineData(new double[] { 20, 0, 0 }, new double[] { 0, 214, 0 }, "worse in 1 and better in 1 of 3 seeds", ComparisonVerdict.Worse)]
+    [InlineData(
+        new double[] { 20, 0, 0 }, new double[] { 0, 214, 0 }, "worse in 1 and better in 1 of 3 seeds", ComparisonVerdict.Worse)]
     [InlineData(new double[] { 20, 21, 22 }, new double[] { 0, 0, 0 }, "worse", ComparisonVerdict.Worse)]
     public void A_cell_says_in_how_many_seeds_it_differs(double[] own, double[] reference, string text, ComparisonVerdict verdict)
     {

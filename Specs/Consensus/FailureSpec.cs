@@ -5,7 +5,7 @@ namespace ActorUdp.Specs.Consensus;
 public sealed class FailureSpec : IAsyncDisposable
 {
     // While a spec awaits a task of its own, much virtual time can pass.
-    private const string PatientStreams = "give-up-timeout = 1 h, idle-timeout = 2 h";
+    private const string LongTimeouts = "give-up-timeout = 1 h, idle-timeout = 2 h";
 
     private readonly SimulatedEngines _engines = new();
 
@@ -238,8 +238,8 @@ public sealed class FailureSpec : IAsyncDisposable
     public async Task A_snapshot_that_its_engine_never_finishes_keeps_the_circuit_of_messages_closed()
     {
         using var folder = new TempFolder();
-        Engine a = _engines.Start("a", PatientStreams),
-            b = _engines.Start("b", PatientStreams, new() { SnapshotFolder = folder.Path });
+        Engine a = _engines.Start("a", LongTimeouts),
+            b = _engines.Start("b", LongTimeouts, new() { SnapshotFolder = folder.Path });
         a.Transport.Replicas.Add(1, 2, b.Address);
         b.Processing = new TaskCompletionSource().Task;
         var snapshot = a.Transport.SendSnapshotAsync(new Snapshot(1, 1, 2, 1, 1), Content(10));
@@ -263,8 +263,8 @@ public sealed class FailureSpec : IAsyncDisposable
     public async Task Refused_snapshots_and_messages_of_one_class_leave_the_circuit_of_the_others_closed()
     {
         using var folder = new TempFolder();
-        var a = _engines.Start("a", $"control-maximum-message-size = 64 KiB, {PatientStreams}");
-        var b = _engines.Start("b", PatientStreams, new() { SnapshotFolder = folder.Path });
+        var a = _engines.Start("a", $"control-maximum-message-size = 64 KiB, {LongTimeouts}");
+        var b = _engines.Start("b", LongTimeouts, new() { SnapshotFolder = folder.Path });
         a.Transport.Replicas.Add(1, 2, b.Address);
         b.Accepts = snapshot => snapshot.Index > 10;
         for (ulong index = 1; index <= 10; index++)

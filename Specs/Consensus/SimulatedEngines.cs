@@ -5,7 +5,7 @@ namespace ActorUdp.Specs.Consensus;
 /// <summary>Consensus engines on nodes of a simulated network, in virtual time.</summary>
 internal sealed class SimulatedEngines : IAsyncDisposable
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromMinutes(1);
 
     public SimulatedNetwork Network { get; } = new(seed: 7, SimulatedTime.Virtual);
 
@@ -41,7 +41,7 @@ internal sealed class SimulatedEngines : IAsyncDisposable
         return (a, b);
     }
 
-    public Task Until(Func<bool> condition) => Network.Until(condition, _patience);
+    public Task Until(Func<bool> condition) => Network.Until(condition, _timeLimit);
 
     public Task Pass(double seconds) => Network.Advance(TimeSpan.FromSeconds(seconds));
 

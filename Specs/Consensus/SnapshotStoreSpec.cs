@@ -5,7 +5,7 @@ namespace ActorUdp.Specs.Consensus;
 /// <summary>The folder for received snapshots, without a network.</summary>
 public sealed class SnapshotStoreSpec : IDisposable
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(30);
 
     private readonly TempFolder _folder = new();
     private readonly Replica _replica = new();
@@ -104,7 +104,7 @@ public sealed class SnapshotStoreSpec : IDisposable
         _store.Flush = _ =>
         {
             flushing.Signal();
-            Assert.True(flushing.Wait(_patience), "the flushes take turns");
+            Assert.True(flushing.Wait(_timeLimit), "the flushes take turns");
         };
         var (offer, content) = OfferOfFolder(FileFlushes.MaximumRunning);
 
@@ -142,7 +142,7 @@ public sealed class SnapshotStoreSpec : IDisposable
         using var interrupted = new ManualResetEventSlim();
         _store.Flush = _ =>
         {
-            interrupted.Wait(_patience);
+            interrupted.Wait(_timeLimit);
             throw new IOException();
         };
         var (offer, content) = OfferOfFolder(2);

@@ -11,7 +11,7 @@ namespace ActorUdp.Specs.Hosting;
 /// <summary>A consensus engine in a .NET host.</summary>
 public sealed class ConsensusSpec
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromMinutes(1);
 
     [Fact]
     public async Task One_call_starts_the_transport_the_engine_and_a_health_check_without_a_cluster()
@@ -23,7 +23,7 @@ public sealed class ConsensusSpec
 
         first.Transport.Replicas.Add(1, 2, second.Transport.LocalAddress);
         first.Transport.Send(new MessageHeader(1, 1, 2, TrafficClass.Heartbeat), [1]);
-        await second.Received.Task.WaitAsync(_patience);
+        await second.Received.Task.WaitAsync(_timeLimit);
 
         Assert.Equal("orders", first.Transport.Udp.Settings.ClusterId);
         Assert.Equal("own", second.Transport.Udp.NodeName);
@@ -89,7 +89,7 @@ public sealed class ConsensusSpec
         var health = (await a.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["actor-udp"];
         Assert.StartsWith($"Replica 2 of shard 1 can't be reached: {address} rejected the connection", health.Description);
         Assert.Equal(HealthStatus.Degraded, health.Status);
-        Assert.Equal(RejectReason.ClusterMismatch, (await engine.Unreachable.Task.WaitAsync(_patience)).Reject);
+        Assert.Equal(RejectReason.ClusterMismatch, (await engine.Unreachable.Task.WaitAsync(_timeLimit)).Reject);
         await a.StopAsync();
     }
 

@@ -123,9 +123,9 @@ public sealed class RandomProtectionSpec : IDisposable
         }
     }
 
-    private static async Task<string[]> FindWays(ActorSystem system, TimeSpan patience, string? folder)
+    private static async Task<string[]> FindWays(ActorSystem system, TimeSpan timeLimit, string? folder)
     {
-        await using var strangers = new Strangers(patience);
+        await using var strangers = new Strangers(timeLimit);
         return await strangers.FindWaysInto(system, folder);
     }
 

@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace ActorUdp.Specs.Hosting;
 
 /// <summary>Nodes that try each way into an actor system on this machine.</summary>
-/// <param name="patience">How long each tries, unless it is refused earlier.</param>
-internal sealed class Strangers(TimeSpan patience) : IAsyncDisposable
+/// <param name="timeLimit">How long each tries, unless it is refused earlier.</param>
+internal sealed class Strangers(TimeSpan timeLimit) : IAsyncDisposable
 {
     private const string Own = "\"ActorUdp.Remote.UdpRemoteActorRefProvider, ActorUdp.Remote\"";
 
@@ -65,14 +65,14 @@ internal sealed class Strangers(TimeSpan patience) : IAsyncDisposable
     }
 
     private Task<bool> Connects(string settings, PeerAddress node) =>
-        Succeeds(UdpTransport.Get(Start(settings)).ConnectAsync(node).WaitAsync(patience));
+        Succeeds(UdpTransport.Get(Start(settings)).ConnectAsync(node).WaitAsync(timeLimit));
 
     // Only a node with the same protocol can name the address. Others call it by their own.
     private Task<bool> Resolves(string settings, Address node)
     {
         var system = (ExtendedActorSystem)Start(settings);
         var root = new RootActorPath(node.WithProtocol(system.Provider.DefaultAddress.Protocol));
-        return Succeeds(system.ActorSelection(root / "user").ResolveOne(patience));
+        return Succeeds(system.ActorSelection(root / "user").ResolveOne(timeLimit));
     }
 
     private ActorSystem Start(string settings)

@@ -1,6 +1,8 @@
 namespace ActorUdp.Specs.Samples;
 
-/// <summary>Send requests to pods that are ready, as a service of Kubernetes does. A request that fails is sent again to another pod.</summary>
+/// <summary>
+/// Send requests to pods that are ready, as a service of Kubernetes does. A request that fails is sent again to another pod.
+/// </summary>
 internal sealed class Clients
 {
     private const int Count = 10;
@@ -60,7 +62,8 @@ internal sealed class Clients
         _isStopped = true;
         await _running.WaitAsync(_timeout);
         _http.Dispose();
-        return $"{_answers} requests were answered, {_failures} of them at the second attempt or later, and {_secondFailures} at the third or later.";
+        return $"{_answers} requests were answered, {_failures} of them at the second attempt or later, "
+            + $"and {_secondFailures} at the third or later.";
     }
 
     private async Task RunAsync(int client)

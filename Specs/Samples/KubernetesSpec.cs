@@ -10,7 +10,8 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
     private static readonly string _folder = Path.Combine(Readme.Repository, "Hosts", "Samples", "Kubernetes");
 
     // Unknown fields and wrong types are errors.
-    private static readonly List<object> _manifest = KubernetesYaml.LoadAllFromString(File.ReadAllText(Path.Combine(_folder, "shop.yaml")), strict: true);
+    private static readonly List<object> _manifest =
+        KubernetesYaml.LoadAllFromString(File.ReadAllText(Path.Combine(_folder, "shop.yaml")), strict: true);
 
     private static V1StatefulSet Set => _manifest.OfType<V1StatefulSet>().Single();
 
@@ -42,7 +43,9 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
     public void The_example_with_discovery_is_the_one_that_is_compiled()
     {
         var code = File.ReadAllLines(Path.Combine(Readme.Repository, "Specs", "Samples", "DiscoveryExample.cs"));
-        Assert.Equal(Blocks("csharp")[1].TrimEnd().Split('\n'), code.Where(line => line.StartsWith("        ", StringComparison.Ordinal)).Select(line => line[8..]));
+        Assert.Equal(
+            Blocks("csharp")[1].TrimEnd().Split('\n'),
+            code.Where(line => line.StartsWith("        ", StringComparison.Ordinal)).Select(line => line[8..]));
     }
 
     [Fact]
@@ -57,7 +60,10 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
         Assert.All(_manifest.OfType<V1Service>(), service =>
         {
             Assert.Equal(Set.Spec.Template.Metadata.Labels, service.Spec.Selector);
-            Assert.All(service.Spec.Ports, port => Assert.Contains(Container.Ports, other => port.TargetPort is null ? other.ContainerPort == port.Port : other.Name == port.TargetPort.Value));
+            Assert.All(service.Spec.Ports, port =>
+                Assert.Contains(
+                    Container.Ports,
+                    other => port.TargetPort is null ? other.ContainerPort == port.Port : other.Name == port.TargetPort.Value));
         });
     }
 
@@ -83,7 +89,8 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
         string[] pods = [.. Enumerable.Range(0, Set.Spec.Replicas!.Value).Select(i => $"{Set.Metadata.Name}-{i}")];
         Assert.Equal(
             pods.Select(pod => $"akka.tcp://shop@{Pod.Environment(Container, pod)["Akka__Remote__PublicHostName"]}:9000"),
-            Pod.Environment(Container, pods[0]).Where(variable => variable.Key.Contains("SeedNodes", StringComparison.Ordinal)).Select(variable => variable.Value));
+            Pod.Environment(Container, pods[0]).Where(variable => variable.Key.Contains("SeedNodes", StringComparison.Ordinal))
+                .Select(variable => variable.Value));
     }
 
     [Fact]
@@ -124,7 +131,8 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
     {
         using var network = new PodNetwork();
         Assert.Equal("Parallel", Set.Spec.PodManagementPolicy);
-        var pods = await Task.WhenAll(Enumerable.Range(0, Set.Spec.Replicas!.Value).Select(i => Pod.StartAsync(network, Container, $"{Set.Metadata.Name}-{i}")));
+        var pods = await Task.WhenAll(Enumerable.Range(0, Set.Spec.Replicas!.Value).Select(
+            i => Pod.StartAsync(network, Container, $"{Set.Metadata.Name}-{i}")));
         var clients = new Clients(network, pods);
         await clients.AnswersAsync(100);
         network.Warnings.Clear(); // Pods that start before others can't reach them yet.
@@ -150,5 +158,6 @@ public sealed class KubernetesSpec(ITestOutputHelper output)
 
     private static string Read(string file) => File.ReadAllText(Path.Combine(Readme.Repository, file)).ReplaceLineEndings("\n");
 
-    private static string[] Blocks(string language) => [.. _document.Split($"```{language}\n")[1..].Select(block => block.Split("```")[0])];
+    private static string[] Blocks(string language) =>
+        [.. _document.Split($"```{language}\n")[1..].Select(block => block.Split("```")[0])];
 }

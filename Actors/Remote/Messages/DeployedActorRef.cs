@@ -4,7 +4,8 @@ namespace ActorUdp.Remote.Messages;
 
 /// <summary>A reference to an actor that this node deploys at another one. Its parent runs here.</summary>
 internal sealed class DeployedActorRef(
-    RemoteRefs refs, RemotePeers peers, Address localAddress, ActorPath path, IInternalActorRef supervisor, Props props, Deploy deploy)
+    RemoteRefs refs, RemotePeers peers, Address localAddress, ActorPath path,
+    IInternalActorRef supervisor, Props props, Deploy deploy)
     : UdpActorRef(refs, localAddress, path, supervisor, props, deploy)
 {
     private static readonly TimeSpan _pollInterval = TimeSpan.FromMilliseconds(100);

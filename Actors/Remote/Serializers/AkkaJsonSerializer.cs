@@ -10,8 +10,8 @@ using Newtonsoft.Json.Serialization;
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// Akka's default serializer with the same identifier and the same bytes, only faster. Akka's configuration names it, so that Akka also uses it for
-/// messages inside others and for persisted events. Only messages to other nodes get
+/// Akka's default serializer with the same identifier and the same bytes, only faster. Akka's configuration names it, so that
+/// Akka also uses it for messages inside others and for persisted events. Only messages to other nodes get
 /// <see cref="JsonCorrections"/> behind these bytes.
 /// </summary>
 internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadReader
@@ -35,22 +35,26 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
 
     /// <summary>Called by Akka if the application has removed <c>akka.actor.serialization-settings.json</c>.</summary>
     public AkkaJsonSerializer(ExtendedActorSystem system)
-        : this(system, NewtonSoftJsonSerializerSettings.Default, JsonFormats.DefaultPatience, compilesAtOnce: false)
+        : this(system, NewtonSoftJsonSerializerSettings.Default, JsonFormats.DefaultUsesBeforeCompiling, compilesAtOnce: false)
     {
     }
 
     /// <summary>Called by Akka with <c>akka.actor.serialization-settings.json</c>.</summary>
     public AkkaJsonSerializer(ExtendedActorSystem system, Config config)
-        : this(system, NewtonSoftJsonSerializerSettings.Create(config), JsonFormats.DefaultPatience, compilesAtOnce: false)
+        : this(
+            system,
+            NewtonSoftJsonSerializerSettings.Create(config),
+            JsonFormats.DefaultUsesBeforeCompiling,
+            compilesAtOnce: false)
     {
     }
 
     /// <param name="system">The actor system.</param>
     /// <param name="settings">The settings.</param>
-    /// <param name="patience">How many messages with a type Newtonsoft handles before code for it is compiled.</param>
+    /// <param name="usesBeforeCompiling">How many messages with a type Newtonsoft handles before code for it is compiled.</param>
     /// <param name="compilesAtOnce">Whether the next message waits for that code. In a simulation, it always does.</param>
     internal AkkaJsonSerializer(
-        ExtendedActorSystem system, NewtonSoftJsonSerializerSettings settings, int patience, bool compilesAtOnce)
+        ExtendedActorSystem system, NewtonSoftJsonSerializerSettings settings, int usesBeforeCompiling, bool compilesAtOnce)
         : base(system, settings)
     {
         NumberConverter.Add(this, system);
@@ -64,9 +68,9 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
         if (JsonInternals.HasTestedNewtonsoft && Settings.ContractResolver is DefaultContractResolver akkas)
         {
             Settings.ContractResolver = ((JsonSerializer)Serializer).ContractResolver = _resolver = new WatchedResolver(akkas);
-            _message = new JsonSlot(new JsonFormats(akkas, patience, Waits), typeof(object));
+            _message = new JsonSlot(new JsonFormats(akkas, usesBeforeCompiling, Waits), typeof(object));
             _exactReader = new ExactReader(system, Settings, akkas);
-            _exactMessage = new JsonSlot(new JsonFormats(_exactReader.Contracts, patience, Waits), typeof(object));
+            _exactMessage = new JsonSlot(new JsonFormats(_exactReader.Contracts, usesBeforeCompiling, Waits), typeof(object));
         }
 
         // Simulations must be repeatable. A system may get its simulated network after its serializers.
@@ -75,7 +79,8 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
 
     /// <summary>Replaces Akka's default serializer, unless the application has set another one.</summary>
     public static Config Configuration { get; } =
-        ConfigurationFactory.ParseString($"akka.actor.serializers.json = \"{typeof(AkkaJsonSerializer).FullName}, ActorUdp.Remote\"");
+        ConfigurationFactory.ParseString(
+            $"akka.actor.serializers.json = \"{typeof(AkkaJsonSerializer).FullName}, ActorUdp.Remote\"");
 
     /// <summary>The type of the last message that Newtonsoft has written on this thread. The reader resets it.</summary>
     [field: ThreadStatic]
@@ -405,7 +410,8 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
     }
 
     private object ReadCopy(ReadOnlySpan<byte> bytes) =>
-        Serialization.WithTransport(system, (Json: this, Bytes: bytes.ToArray()), static state => state.Json.ReadWithNewtonsoft(state.Bytes, null));
+        Serialization.WithTransport(
+            system, (Json: this, Bytes: bytes.ToArray()), static state => state.Json.ReadWithNewtonsoft(state.Bytes, null));
 
     private object ReadWithNewtonsoft(byte[] bytes, Type? type) => RunNewtonsoft(bytes, () => base.FromBinary(bytes, type));
 
@@ -427,8 +433,8 @@ internal sealed class AkkaJsonSerializer : NewtonSoftJsonSerializer, IPayloadRea
 }
 
 /// <summary>
-/// Converts F# unions. Newtonsoft asks each converter for each value of a message, and this one would read the attributes of the value's type each
-/// time: a third of the time for a message.
+/// Converts F# unions. Newtonsoft asks each converter for each value of a message, and this one would read the attributes of the
+/// value's type each time: a third of the time for a message.
 /// </summary>
 internal sealed class UnionConverter : DiscriminatedUnionConverter
 {

@@ -31,7 +31,7 @@ internal sealed class ItemsFormat<T>(JsonFormats formats, Type type, byte[] name
     private readonly ItemCode<T> _items = new(formats);
     private readonly bool _isHashSet = type == typeof(HashSet<T>);
     private readonly bool _isSet = type == typeof(HashSet<T>) || type == typeof(ImmutableHashSet<T>);
-    private readonly bool _hasPlainEquality = PlainCode.HasPlainEquality(typeof(T));
+    private readonly bool _hasTrivialEquality = TrivialCode.HasTrivialEquality(typeof(T));
 
     public override void Write(JsonOutput output, object value, bool hasNumber)
     {
@@ -67,7 +67,7 @@ internal sealed class ItemsFormat<T>(JsonFormats formats, Type type, byte[] name
                 var item = _items.Read(input);
                 if (items is not null)
                     items.Add(item);
-                else if (input.TryRunCode(_hasPlainEquality))
+                else if (input.TryRunCode(_hasTrivialEquality))
                     set!.Add(item);
             }
             while (input.TrySkip(","u8));
@@ -92,7 +92,7 @@ internal sealed class ItemsFormat<T>(JsonFormats formats, Type type, byte[] name
 
     private object Create(JsonInput input, List<T> items) => Type == typeof(List<T>) ? items
         : Type == typeof(ImmutableList<T>) ? (ImmutableList<T>)[.. items]
-        : Type == typeof(ImmutableHashSet<T>) ? (ImmutableHashSet<T>)(input.TryRunCode(_hasPlainEquality) ? [.. items] : [])
+        : Type == typeof(ImmutableHashSet<T>) ? (ImmutableHashSet<T>)(input.TryRunCode(_hasTrivialEquality) ? [.. items] : [])
         : items.ToArray();
 }
 

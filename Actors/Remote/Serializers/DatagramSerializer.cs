@@ -4,8 +4,8 @@ using Akka.Serialization;
 namespace ActorUdp.Remote;
 
 /// <summary>
-/// A datagram that Akka's remoting sends; the receiver gets an array. If the node is gone, the datagram isn't reported as a dead letter, because the
-/// messages inside it are.
+/// A datagram that Akka's remoting sends; the receiver gets an array. If the node is gone, the datagram isn't reported as a dead
+/// letter, because the messages inside it are.
 /// </summary>
 internal sealed record Datagram(byte[] Bytes) : IDeadLetterSuppression;
 

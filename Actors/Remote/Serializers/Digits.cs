@@ -5,7 +5,8 @@ using System.Runtime.CompilerServices;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// Writes the digits of a number, eight of them at once. A method returns the length, and may also change the eight bytes behind it.
+/// Writes the digits of a number, eight of them at once. A method returns the length, and may also change the eight bytes behind
+/// it.
 /// </summary>
 internal static class Digits
 {
@@ -40,10 +41,13 @@ internal static class Digits
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static int WriteAny(long value, Span<byte> target) => Utf8Formatter.TryFormat(value, target, out var written) ? written : 0;
+    private static int WriteAny(long value, Span<byte> target) =>
+        Utf8Formatter.TryFormat(value, target, out var written) ? written : 0;
 
     /// <summary>Returns a byte for each digit. The lowest byte has the first one.</summary>
-    /// <remarks>Each step halves all groups of digits at once. It divides by a multiplication, which is exact for such small numbers.</remarks>
+    /// <remarks>
+    /// Each step halves all groups of digits at once. It divides by a multiplication, which is exact for such small numbers.
+    /// </remarks>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ulong Split(uint value)
     {

@@ -9,8 +9,9 @@ using Google.Protobuf;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// Does what Akka's <see cref="ProtobufSerializer"/> does, without its arrays and its searches for the type. Whatever fails here is left
-/// to Akka, which then reports it: code from old versions of Protobuf's compiler, for example, only works with arrays. Thread-safe.
+/// Does what Akka's <see cref="ProtobufSerializer"/> does, without its arrays and its searches for the type. Whatever fails here
+/// is left to Akka, which then reports it: code from old versions of Protobuf's compiler, for example, only works with arrays.
+/// Thread-safe.
 /// </summary>
 internal sealed class DirectProtobuf(ActorSystem system)
 {
@@ -46,7 +47,10 @@ internal sealed class DirectProtobuf(ActorSystem system)
         try
         {
             if (!_types.TryGetValue(type.TypeHandle.Value, out known))
-                _types[type.TypeHandle.Value] = known = new(TypePart.Of(serializer.Identifier, Serialization.ManifestFor(serializer, message)));
+            {
+                _types[type.TypeHandle.Value] = known = new(
+                    TypePart.Of(serializer.Identifier, Serialization.ManifestFor(serializer, message)));
+            }
             if (!known.Attempts.MayTry() || (length = message.CalculateSize()) > target.Length)
                 return null;
             message.WriteTo(target[..length]);
@@ -66,7 +70,9 @@ internal sealed class DirectProtobuf(ActorSystem system)
         try
         {
             var serializer = _serialization.FindSerializerFor(message);
-            return serializer.GetType() == typeof(ProtobufSerializer) && serializer.Identifier == serializerId ? message.Descriptor.Parser : null;
+            return serializer.GetType() == typeof(ProtobufSerializer) && serializer.Identifier == serializerId
+                ? message.Descriptor.Parser
+                : null;
         }
         catch (SerializationException)
         {

@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// Passes messages on to an actor of another actor system in this process. Other nodes need it if that system has no address, like the one of
-/// Akka's TestKit.
+/// Passes messages on to an actor of another actor system in this process. Other nodes need it if that system has no address,
+/// like the one of Akka's TestKit.
 /// </summary>
 internal sealed class ForeignActor(IActorRef actor) : UntypedActor
 {
@@ -16,7 +16,8 @@ internal sealed class ForeignActor(IActorRef actor) : UntypedActor
     public static IActorRef Reachable(ActorSystem system, IActorRef actor) =>
         BelongsTo(system, actor) || ((IInternalActorRef)actor).Provider.DefaultAddress is { HasGlobalScope: true }
             ? actor
-            : _known.GetOrCreateValue(system).GetValue(actor, a => ((ExtendedActorSystem)system).SystemActorOf(AkkaProps.Create(() => new ForeignActor(a))));
+            : _known.GetOrCreateValue(system)
+                .GetValue(actor, a => ((ExtendedActorSystem)system).SystemActorOf(AkkaProps.Create(() => new ForeignActor(a))));
 
     /// <summary>Whether an actor belongs to a system, or to none.</summary>
     public static bool BelongsTo(ActorSystem system, IActorRef actor) =>

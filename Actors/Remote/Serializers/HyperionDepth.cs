@@ -118,7 +118,7 @@ internal sealed class HyperionDepth(ExtendedActorSystem system, int maximumSize)
                 return true;
             var type = value.GetType();
             if (!_isFlat.TryGetValue(type.TypeHandle.Value, out var isFlat))
-                _isFlat[type.TypeHandle.Value] = isFlat = PlainCode.HasPlainEquality(type);
+                _isFlat[type.TypeHandle.Value] = isFlat = TrivialCode.HasTrivialEquality(type);
             return isFlat;
         }
     }

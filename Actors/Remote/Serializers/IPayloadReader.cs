@@ -1,6 +1,8 @@
 namespace ActorUdp.Remote.Serializers;
 
-/// <summary>Reads the messages of a type as Akka's serializer would, but from memory that is used again afterwards. Thread-safe.</summary>
+/// <summary>
+/// Reads the messages of a type as Akka's serializer would, but from memory that is used again afterwards. Thread-safe.
+/// </summary>
 internal interface IPayloadReader
 {
     /// <summary>Accepts any bytes, and throws any exception if they are invalid.</summary>

@@ -4,7 +4,8 @@ using System.Reflection;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// Creates the code that writes and reads a value. The methods of <see cref="JsonOutput"/> and <see cref="JsonInput"/> decide which types are simple.
+/// Creates the code that writes and reads a value. The methods of <see cref="JsonOutput"/> and <see cref="JsonInput"/> decide
+/// which types are simple.
 /// </summary>
 internal static class JsonCode
 {
@@ -74,27 +75,38 @@ internal static class JsonCode
             : Expression.Convert(Expression.Call(slot, nameof(JsonSlot.Read), null, input), type);
     }
 
-    /// <summary>Creates the code that writes the value of a member while a <see cref="JsonPen"/> is lowered. It isn't null.</summary>
+    /// <summary>
+    /// Creates the code that writes the value of a member while a <see cref="JsonPen"/> is lowered. It isn't null.
+    /// </summary>
     public static Expression WriteMember(JsonFormats formats, Expression output, Expression pen, Expression value, bool hasNumber)
     {
         var type = DirectTypeOf(formats, value.Type);
         if (type is not null)
-            return Expression.Call(pen, typeof(JsonPen).GetMethod(nameof(JsonPen.Write), [type])!, Expression.Convert(value, type));
+        {
+            return Expression.Call(
+                pen, typeof(JsonPen).GetMethod(nameof(JsonPen.Write), [type])!, Expression.Convert(value, type));
+        }
         return Lifted(pen, Write(formats, output, value, hasNumber));
     }
 
-    /// <summary>Creates the code that reads the value of a member into a variable while a <see cref="JsonScanner"/> is lowered.</summary>
+    /// <summary>
+    /// Creates the code that reads the value of a member into a variable while a <see cref="JsonScanner"/> is lowered.
+    /// </summary>
     public static Expression ReadMember(JsonFormats formats, Expression input, Expression scanner, Expression value)
     {
         var type = DirectTypeOf(formats, value.Type);
         if (type is not null)
-            return Expression.Assign(value, Expression.ConvertChecked(Expression.Call(scanner, $"Read{type.Name}", null), value.Type));
+        {
+            return Expression.Assign(
+                value, Expression.ConvertChecked(Expression.Call(scanner, $"Read{type.Name}", null), value.Type));
+        }
         return Lifted(scanner, Expression.Assign(value, Read(formats, input, value.Type)));
     }
 
     /// <summary>Creates the code that lifts a pen or a scanner while other code runs.</summary>
     public static Expression Lifted(Expression tool, Expression code) =>
-        Expression.Block(Expression.Call(tool, nameof(JsonPen.Lift), null), code, Expression.Call(tool, nameof(JsonPen.Lower), null));
+        Expression.Block(
+            Expression.Call(tool, nameof(JsonPen.Lift), null), code, Expression.Call(tool, nameof(JsonPen.Lower), null));
 
     /// <summary>Returns up to eight bytes as a number. The first one is the lowest.</summary>
     public static ulong WordOf(ReadOnlySpan<byte> bytes)

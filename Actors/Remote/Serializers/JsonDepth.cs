@@ -118,7 +118,7 @@ internal static class JsonDepth
         public new bool Equals(object? x, object? y)
         {
             var type = x?.GetType();
-            var isChain = type is not null && type == y?.GetType() && _comparesChains.GetOrAdd(type, PlainCode.ComparesChains);
+            var isChain = type is not null && type == y?.GetType() && _comparesChains.GetOrAdd(type, TrivialCode.ComparesChains);
             return isChain ? ReferenceEquals(x, y) : object.Equals(x, y);
         }
 

@@ -21,10 +21,10 @@ internal abstract class JsonFormat(Type type, byte[]? name = null, params IEnume
     public byte[] Name { get; } = name ?? [];
 
     /// <summary>Whether an object of this type may say that it equals one of another type.</summary>
-    public bool MayEqualOthers { get; } = PlainCode.MayEqualOtherTypes(type);
+    public bool MayEqualOthers { get; } = TrivialCode.MayEqualOtherTypes(type);
 
-    /// <inheritdoc cref="PlainCode.ComparesChains"/>
-    public bool ComparesChains { get; } = PlainCode.ComparesChains(type);
+    /// <inheritdoc cref="TrivialCode.ComparesChains"/>
+    public bool ComparesChains { get; } = TrivialCode.ComparesChains(type);
 
     /// <summary>Whether a converter takes the type or one of its parts. The answer can change between messages.</summary>
     public bool IsConverted(List<JsonConverter> converters)

@@ -9,22 +9,23 @@ using Newtonsoft.Json.Serialization;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// The formats of all types. Newtonsoft's contracts decide, so that attributes have their usual effect. Types with a contract that isn't supported have
-/// no format: Newtonsoft writes and reads messages that contain them. Thread-safe.
+/// The formats of all types. Newtonsoft's contracts decide, so that attributes have their usual effect. Types with a contract
+/// that isn't supported have no format: Newtonsoft writes and reads messages that contain them. Thread-safe.
 /// </summary>
 /// <param name="contracts">Akka's contracts.</param>
-/// <param name="patience">How many messages with a type Newtonsoft handles before code for it is compiled.</param>
+/// <param name="usesBeforeCompiling">How many messages with a type Newtonsoft handles before code for it is compiled.</param>
 /// <param name="compilesAtOnce">Whether a message waits for the compiler. Otherwise, Newtonsoft continues meanwhile.</param>
-internal sealed class JsonFormats(IContractResolver contracts, int patience, Func<bool> compilesAtOnce)
+internal sealed class JsonFormats(IContractResolver contracts, int usesBeforeCompiling, Func<bool> compilesAtOnce)
 {
     /// <summary>Compiling takes some ten milliseconds, which a type with fewer messages never gains back.</summary>
-    public const int DefaultPatience = 200;
+    public const int DefaultUsesBeforeCompiling = 200;
 
     // Other nodes can name any type.
     private const int MaximumTypes = 5_000;
     private const int MaximumNameLength = 1_024;
 
-    private static readonly Type[] _collections = [typeof(List<>), typeof(HashSet<>), typeof(ImmutableList<>), typeof(ImmutableHashSet<>)];
+    private static readonly Type[] _collections =
+        [typeof(List<>), typeof(HashSet<>), typeof(ImmutableList<>), typeof(ImmutableHashSet<>)];
 
     private static readonly ConcurrentDictionary<Type, string> _typeNames = new();
 
@@ -46,7 +47,7 @@ internal sealed class JsonFormats(IContractResolver contracts, int patience, Fun
     /// <summary>The name of a type in messages, as Newtonsoft writes it.</summary>
     public static string NameOf(Type type) => _typeNames.GetOrAdd(type, static item =>
     {
-        // {"$type":"Line[][], Shop","$values":[]} contains the name of Line. A plain array of bytes has another form.
+        // {"$type":"Line[][], Shop","$values":[]} contains the name of Line. An ordinary array of bytes has another form.
         using var writer = new StringWriter();
         var namer = JsonSerializer.Create(new() { TypeNameHandling = TypeNameHandling.Arrays });
         namer.Serialize(writer, Array.CreateInstance(item.MakeArrayType(), 0));
@@ -66,7 +67,7 @@ internal sealed class JsonFormats(IContractResolver contracts, int patience, Fun
     {
         if (_types.TryGetValue(type, out var format))
             return format;
-        if (_uses.Count >= MaximumTypes || _uses.AddOrUpdate(type, 1, static (_, uses) => uses + 1) <= patience)
+        if (_uses.Count >= MaximumTypes || _uses.AddOrUpdate(type, 1, static (_, uses) => uses + 1) <= usesBeforeCompiling)
             return null;
         if (compilesAtOnce())
             return _types.GetOrAdd(type, TryCreate);
@@ -147,7 +148,7 @@ internal sealed class JsonFormats(IContractResolver contracts, int patience, Fun
             return IsAkkas(type, typeof(ISurrogated)) ? new SurrogatedFormat(this, type) : null;
         if (typeof(ISurrogate).IsAssignableFrom(type) && !IsAkkas(type, typeof(ISurrogate)))
             return null;
-        if (StandIns.Of(type) is not null)
+        if (Substitutes.Of(type) is not null)
             return null;
         var name = Encoding.UTF8.GetBytes(NameOf(type) + "\"");
         if (contract is JsonObjectContract members)

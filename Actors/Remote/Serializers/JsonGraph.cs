@@ -4,7 +4,8 @@ using System.Runtime.CompilerServices;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// The objects of a message that is written: those with a number, which are written once, and those around the current value. Owned by one thread.
+/// The objects of a message that is written: those with a number, which are written once, and those around the current value.
+/// Owned by one thread.
 /// </summary>
 internal sealed class JsonGraph
 {
@@ -47,7 +48,9 @@ internal sealed class JsonGraph
         return _count;
     }
 
-    /// <summary>Like <see cref="NumberOf"/>, and then <see cref="Add"/> if the object has no number, but with one search.</summary>
+    /// <summary>
+    /// Like <see cref="NumberOf"/>, and then <see cref="Add"/> if the object has no number, but with one search.
+    /// </summary>
     /// <returns>The number that it had before; 0: none.</returns>
     public int FindOrAdd(object value)
     {

@@ -9,8 +9,9 @@ using Newtonsoft.Json;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// Reads values as <see cref="JsonOutput"/> writes them. Fails if a message has another form, for example spaces between values; Newtonsoft then reads
-/// it or reports the problem. Each type with a format of its own has one method that returns it. Owned by one thread.
+/// Reads values as <see cref="JsonOutput"/> writes them. Fails if a message has another form, for example spaces between values;
+/// Newtonsoft then reads it or reports the problem. Each type with a format of its own has one method that returns it.
+/// Owned by one thread.
 /// </summary>
 internal sealed class JsonInput : IDisposable
 {
@@ -44,8 +45,8 @@ internal sealed class JsonInput : IDisposable
     public bool HasFailed { get; private set; }
 
     /// <summary>
-    /// Whether code of the application runs that it can notice. Before, the message is read without this code, so that it runs only once if Newtonsoft
-    /// must read the message.
+    /// Whether code of the application runs that it can notice. Before, the message is read without this code, so that it runs
+    /// only once if Newtonsoft must read the message.
     /// </summary>
     public bool RunsCode { get; private set; }
 
@@ -219,10 +220,10 @@ internal sealed class JsonInput : IDisposable
             return null;
         }
         rest = rest[1..];
-        if (PlainText.LengthOf(rest) is >= 0 and var length)
+        if (UnescapedText.LengthOf(rest) is >= 0 and var length)
         {
             _at += length + 2;
-            return PlainText.Create(rest[..length]);
+            return UnescapedText.Create(rest[..length]);
         }
         return ReadAnyText(rest);
     }
@@ -256,7 +257,8 @@ internal sealed class JsonInput : IDisposable
     public double ReadDouble()
     {
         var isValid = Next == '"'
-            ? double.TryParse(SimpleText(), NumberStyles.Float | NumberStyles.AllowThousands, CultureInfo.InvariantCulture, out var value)
+            ? double.TryParse(
+                SimpleText(), NumberStyles.Float | NumberStyles.AllowThousands, CultureInfo.InvariantCulture, out var value)
             : JsonNumber.TryRead(NumberToken(), out value);
         if (!isValid)
             return Fail<double>();
@@ -276,7 +278,8 @@ internal sealed class JsonInput : IDisposable
     }
 
     public float ReadSingle() =>
-        float.TryParse(MarkedNumber('F'), NumberStyles.Float | NumberStyles.AllowThousands, NumberFormatInfo.InvariantInfo, out var value)
+        float.TryParse(
+            MarkedNumber('F'), NumberStyles.Float | NumberStyles.AllowThousands, NumberFormatInfo.InvariantInfo, out var value)
             ? value
             : Fail<float>();
 
@@ -299,7 +302,11 @@ internal sealed class JsonInput : IDisposable
         // Newtonsoft rounds longer numbers in its own way.
         var token = NumberToken();
         if (token.Length > 28 || JsonNumber.IsOctal(token)
-            || !decimal.TryParse(token, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var value))
+            || !decimal.TryParse(
+                token,
+                NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint,
+                CultureInfo.InvariantCulture,
+                out var value))
         {
             return Fail<decimal?>();
         }
@@ -308,22 +315,28 @@ internal sealed class JsonInput : IDisposable
 
     public float? ReadNullableSingle() => TryReadNull() ? null : (float)ReadDouble();
 
-    public Guid ReadGuid() => Utf8Parser.TryParse(SimpleText(), out Guid value, out var length, 'D') && length == 36 ? value : Fail<Guid>();
+    public Guid ReadGuid() =>
+        Utf8Parser.TryParse(SimpleText(), out Guid value, out var length, 'D') && length == 36 ? value : Fail<Guid>();
 
     public TimeSpan ReadTimeSpan()
     {
         var text = SimpleText();
-        return Utf8Parser.TryParse(text, out TimeSpan value, out var length, 'c') && length == text.Length ? value : Fail<TimeSpan>();
+        return Utf8Parser.TryParse(text, out TimeSpan value, out var length, 'c') && length == text.Length
+            ? value
+            : Fail<TimeSpan>();
     }
 
     public DateTime ReadDateTime() => JsonTime.TryRead(SimpleText(), out DateTime value) ? value : Fail<DateTime>();
 
-    public DateTimeOffset ReadDateTimeOffset() => JsonTime.TryRead(SimpleText(), out DateTimeOffset value) ? value : Fail<DateTimeOffset>();
+    public DateTimeOffset ReadDateTimeOffset() =>
+        JsonTime.TryRead(SimpleText(), out DateTimeOffset value) ? value : Fail<DateTimeOffset>();
 
     /// <summary>Reads a decimal that is too unusual for a scanner.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public decimal ParseDecimal() =>
-        decimal.TryParse(MarkedNumber('M'), NumberStyles.Number, NumberFormatInfo.InvariantInfo, out var value) ? value : Fail<decimal>();
+        decimal.TryParse(MarkedNumber('M'), NumberStyles.Number, NumberFormatInfo.InvariantInfo, out var value)
+            ? value
+            : Fail<decimal>();
 
     /// <summary>The same for an integer.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]

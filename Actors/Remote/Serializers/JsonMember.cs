@@ -14,7 +14,8 @@ namespace ActorUdp.Remote.Serializers;
 /// <param name="Parameter">The index of the constructor's parameter that gets the value; -1: none.</param>
 internal sealed record JsonMember(Type Owner, JsonProperty Contract, MemberInfo? Member, int Parameter)
 {
-    private const BindingFlags Own = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+    private const BindingFlags Own =
+        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     /// <summary>The name in messages, with the comma before and the colon after it.</summary>
     public byte[] Name { get; } = Encoding.UTF8.GetBytes($",{JsonConvert.ToString(Contract.PropertyName!)}:");
@@ -22,32 +23,36 @@ internal sealed record JsonMember(Type Owner, JsonProperty Contract, MemberInfo?
     public Type Type => Contract.PropertyType!;
 
     /// <summary>Whether the application can't notice that the member is read.</summary>
-    public bool HasPlainGetter { get; } = PlainCode.Is((Member as PropertyInfo)?.GetMethod, Owner);
+    public bool HasTrivialGetter { get; } = TrivialCode.Is((Member as PropertyInfo)?.GetMethod, Owner);
 
     /// <summary>Whether the application can't notice that the member is set.</summary>
-    public bool HasPlainSetter { get; } =
-        Contract.ValueProvider is not (ExactMember or KeptMember) && PlainCode.Is((Member as PropertyInfo)?.SetMethod, Owner);
+    public bool HasTrivialSetter { get; } =
+        Contract.ValueProvider is not (ExactMember or KeptMember) && TrivialCode.Is((Member as PropertyInfo)?.SetMethod, Owner);
 
     /// <summary>Whether the application can't notice that a value is compared with the default value.</summary>
-    public bool HasPlainComparison => !Type.IsValueType || PlainCode.HasPlainEquality(Type);
+    public bool HasTrivialComparison => !Type.IsValueType || TrivialCode.HasTrivialEquality(Type);
 
     /// <summary>Whether the member is a field, or the compiler has written its setter.</summary>
     public bool IsOnlyStored => (Member as PropertyInfo)?.SetMethod?.IsDefined(typeof(CompilerGeneratedAttribute)) != false;
 
-    /// <summary>Whether Newtonsoft reads the member before it sets it, for Akka's converter, and the application can notice that.</summary>
-    public bool IsReadBeforeSet => !HasPlainGetter && Contract is { Readable: true, Writable: true } && NumberConverter.Converts(Type);
+    /// <summary>
+    /// Whether Newtonsoft reads the member before it sets it, for Akka's converter, and the application can notice that.
+    /// </summary>
+    public bool IsReadBeforeSet =>
+        !HasTrivialGetter && Contract is { Readable: true, Writable: true } && NumberConverter.Converts(Type);
 
     /// <summary>Returns null if only Newtonsoft supports the member.</summary>
     public static JsonMember? Create(JsonObjectContract contract, JsonProperty property)
     {
         if (property.ValueProvider is ExactMember)
         {
-            var isPlain = property is { Converter: null or RestoredMember.Attempt { IsPlain: true }, ItemConverter: null };
-            return isPlain ? new JsonMember(contract.UnderlyingType, property, Member: null, Parameter: -1) : null;
+            var hasNoConverter =
+                property is { Converter: null or RestoredMember.Attempt { IsStandard: true }, ItemConverter: null };
+            return hasNoConverter ? new JsonMember(contract.UnderlyingType, property, Member: null, Parameter: -1) : null;
         }
         var member = property.DeclaringType!.GetMember(property.UnderlyingName!, MemberTypes.Property | MemberTypes.Field, Own)
             .FirstOrDefault(member => member is not PropertyInfo own || own.GetIndexParameters().Length == 0);
-        var isSupported = IsPlain(property) && !property.PropertyName!.StartsWith('$')
+        var isSupported = IsStandard(property) && !property.PropertyName!.StartsWith('$')
 
             // The value that such a constructor creates would be the default.
             && (!property.PropertyType!.IsValueType || property.PropertyType.GetConstructor([]) is null)
@@ -63,7 +68,7 @@ internal sealed record JsonMember(Type Owner, JsonProperty Contract, MemberInfo?
     }
 
     /// <summary>Whether a member or parameter has no settings of its own.</summary>
-    public static bool IsPlain(JsonProperty member) => member is
+    public static bool IsStandard(JsonProperty member) => member is
     {
         Converter: null,
         DefaultValue: null,

@@ -7,10 +7,12 @@ namespace ActorUdp.Remote.Serializers;
 /// <summary>Numbers in messages.</summary>
 internal static class JsonNumber
 {
-    private static readonly double[] _powers = [1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15];
+    private static readonly double[] _powers =
+        [1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15];
 
     /// <summary>Whether Newtonsoft distinguishes 0.0 from -0.0, and from the decimal 0.00. Version 13.0.2 doesn't.</summary>
-    public static bool HasManyZeros { get; } = new JsonTextReader(new StringReader("-0.0")).ReadAsDouble() is { } zero && double.IsNegative(zero);
+    public static bool HasManyZeros { get; } = new JsonTextReader(new StringReader("-0.0")).ReadAsDouble() is { } zero
+        && double.IsNegative(zero);
 
     /// <summary>Whether Newtonsoft takes a number for an octal or hexadecimal one.</summary>
     public static bool IsOctal(ReadOnlySpan<byte> token) => token is [(byte)'0', not ((byte)'.' or (byte)'E'), ..];
@@ -19,8 +21,11 @@ internal static class JsonNumber
     public static int LengthOf(ReadOnlySpan<byte> bytes)
     {
         var length = 0;
-        while (length < bytes.Length && (char.IsAsciiDigit((char)bytes[length]) || bytes[length] is (byte)'.' or (byte)'-' or (byte)'+' or (byte)'E'))
+        while (length < bytes.Length
+            && (char.IsAsciiDigit((char)bytes[length]) || bytes[length] is (byte)'.' or (byte)'-' or (byte)'+' or (byte)'E'))
+        {
             length++;
+        }
         return length;
     }
 
@@ -29,7 +34,9 @@ internal static class JsonNumber
             && !IsOctal(token)
             && double.TryParse(token, NumberStyles.Float, CultureInfo.InvariantCulture, out value));
 
-    /// <summary>Reads up to 18 digits, the first of which isn't 0. The length is 0 if the bytes begin with anything else.</summary>
+    /// <summary>
+    /// Reads up to 18 digits, the first of which isn't 0. The length is 0 if the bytes begin with anything else.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static (long Value, int Length) ReadPositive(ReadOnlySpan<byte> bytes)
     {
@@ -97,7 +104,9 @@ internal static class JsonNumber
         return (value, at);
     }
 
-    /// <summary>Reads digits that <see cref="double"/> represents exactly, so that one division gives the nearest value.</summary>
+    /// <summary>
+    /// Reads digits that <see cref="double"/> represents exactly, so that one division gives the nearest value.
+    /// </summary>
     private static bool TryReadShort(ReadOnlySpan<byte> token, out double value)
     {
         value = 0;

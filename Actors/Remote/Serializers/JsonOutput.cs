@@ -10,8 +10,8 @@ using Newtonsoft.Json;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// Writes values as Newtonsoft does with Akka's settings, but directly as UTF-8. <see cref="Write(string?)"/> has an overload for each type with a
-/// format of its own. Owned by one thread.
+/// Writes values as Newtonsoft does with Akka's settings, but directly as UTF-8. <see cref="Write(string?)"/> has an overload for
+/// each type with a format of its own. Owned by one thread.
 /// </summary>
 internal sealed class JsonOutput : IDisposable
 {
@@ -25,7 +25,7 @@ internal sealed class JsonOutput : IDisposable
     private const int MaximumNumber = 64;
 
     private static readonly SearchValues<char> _plain =
-        SearchValues.Create([.. Enumerable.Range(0, 128).Select(c => (char)c).Where(PlainText.IsPlain)]);
+        SearchValues.Create([.. Enumerable.Range(0, 128).Select(c => (char)c).Where(UnescapedText.IsUnescaped)]);
 
     private static readonly SearchValues<char> _escaped =
         SearchValues.Create([.. Enumerable.Range(0, ' ').Select(c => (char)c), '"', '\\', '\u0085', '\u2028', '\u2029']);
@@ -201,7 +201,7 @@ internal sealed class JsonOutput : IDisposable
     {
         if (value is null)
             WriteNull();
-        else if (!TryWritePlain(value))
+        else if (!TryWriteUnescaped(value))
             WriteEscaped(value);
     }
 
@@ -290,15 +290,15 @@ internal sealed class JsonOutput : IDisposable
     }
 
     /// <returns>False if the text needs more than one byte for a character.</returns>
-    private bool TryWritePlain(string text)
+    private bool TryWriteUnescaped(string text)
     {
-        var isLong = text.Length > PlainText.Maximum;
+        var isLong = text.Length > UnescapedText.Maximum;
         if (isLong && text.AsSpan().ContainsAnyExcept(_plain))
             return false;
         var target = Reserve(text.Length + 2);
         if (isLong)
             Ascii.FromUtf16(text, target[1..], out _);
-        else if (!PlainText.TryCopyPlain(text, target[1..]))
+        else if (!UnescapedText.TryCopyUnescaped(text, target[1..]))
             return false;
         target[0] = (byte)'"';
         target[text.Length + 1] = (byte)'"';

@@ -5,22 +5,23 @@ using System.Runtime.CompilerServices;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// Writes names and the usual values of one object into a <see cref="JsonOutput"/>. It is a local variable of compiled code, so its
-/// position stays in registers: that takes half the time. Call <see cref="Lift"/> before the output is used, and <see cref="Lower"/>
-/// after it.
+/// Writes names and the usual values of one object into a <see cref="JsonOutput"/>. It is a local variable of compiled code, so
+/// its position stays in registers: that takes half the time. Call <see cref="Lift"/> before the output is used, and
+/// <see cref="Lower"/> after it.
 /// </summary>
 /// <param name="output">The output.</param>
 /// <param name="room">Enough bytes for all that the pen writes of the object.</param>
 internal ref struct JsonPen(JsonOutput output, int room)
 {
     /// <summary>Enough bytes for each value that the pen writes, and for those behind it that it may change.</summary>
-    public const int RoomOfValue = PlainText.Maximum + 2 + sizeof(ulong);
+    public const int RoomOfValue = UnescapedText.Maximum + 2 + sizeof(ulong);
 
     private Span<byte> _rest;
 
     /// <summary>Creates the code that writes some bytes. It contains them as numbers, so it loads no array.</summary>
     public static Expression Write(Expression pen, byte[] bytes) => Expression.Block(bytes.Chunk(sizeof(ulong)).Select(word =>
-        Expression.Call(pen, nameof(WriteWord), null, Expression.Constant(JsonCode.WordOf(word)), Expression.Constant(word.Length))));
+        Expression.Call(
+            pen, nameof(WriteWord), null, Expression.Constant(JsonCode.WordOf(word)), Expression.Constant(word.Length))));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Lower() => _rest = output.Reserve(room);
@@ -54,7 +55,7 @@ internal ref struct JsonPen(JsonOutput output, int room)
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Write(string value)
     {
-        if (value.Length <= PlainText.Maximum && PlainText.TryCopyPlain(value, _rest[1..]))
+        if (value.Length <= UnescapedText.Maximum && UnescapedText.TryCopyUnescaped(value, _rest[1..]))
         {
             _rest[0] = (byte)'"';
             _rest = _rest[(1 + value.Length)..];
@@ -69,7 +70,8 @@ internal ref struct JsonPen(JsonOutput output, int room)
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Write(long value) => _rest = _rest[Digits.Write(value, _rest)..];
 
-    // Akka's converter marks these types, because Newtonsoft reads each number as a long, double or decimal if the type isn't known.
+    // Akka's converter marks these types, because Newtonsoft reads each number as a long, double or decimal if the type isn't
+    // known.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Write(int value)
     {

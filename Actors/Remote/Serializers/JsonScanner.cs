@@ -5,14 +5,16 @@ using System.Runtime.CompilerServices;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// Reads names and the usual values from a <see cref="JsonInput"/>, which gets all others. Like a <see cref="JsonPen"/>, it is a local
-/// variable. Call <see cref="Lift"/> before the input is used, and <see cref="Lower"/> after it.
+/// Reads names and the usual values from a <see cref="JsonInput"/>, which gets all others. Like a <see cref="JsonPen"/>, it is a
+/// local variable. Call <see cref="Lift"/> before the input is used, and <see cref="Lower"/> after it.
 /// </summary>
 internal ref struct JsonScanner(JsonInput input)
 {
     private ReadOnlySpan<byte> _rest;
 
-    /// <summary>Creates the code that skips some bytes if they are next. It contains them as numbers, so it loads no array.</summary>
+    /// <summary>
+    /// Creates the code that skips some bytes if they are next. It contains them as numbers, so it loads no array.
+    /// </summary>
     /// <param name="scanner">The scanner.</param>
     /// <param name="bytes">At least four bytes.</param>
     public static Expression TrySkip(Expression scanner, byte[] bytes)
@@ -25,7 +27,8 @@ internal ref struct JsonScanner(JsonInput input)
             // The last word may overlap the one before it.
             var offset = Math.Min(start, bytes.Length - size);
             var word = Expression.Call(scanner, nameof(WordAt), null, Expression.Constant(offset), Expression.Constant(size));
-            matches = Expression.AndAlso(matches, Expression.Equal(word, Expression.Constant(JsonCode.WordOf(bytes.AsSpan(offset, size)))));
+            matches = Expression.AndAlso(
+                matches, Expression.Equal(word, Expression.Constant(JsonCode.WordOf(bytes.AsSpan(offset, size)))));
         }
         return Expression.AndAlso(matches, Expression.Call(scanner, nameof(Skip), null, length));
     }
@@ -59,10 +62,10 @@ internal ref struct JsonScanner(JsonInput input)
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public string? ReadString()
     {
-        if (_rest is [(byte)'"', .. var text] && PlainText.LengthOf(text) is >= 0 and var length)
+        if (_rest is [(byte)'"', .. var text] && UnescapedText.LengthOf(text) is >= 0 and var length)
         {
             _rest = text[(length + 1)..];
-            return PlainText.Create(text[..length]);
+            return UnescapedText.Create(text[..length]);
         }
         Lift();
         var value = input.ReadString();
@@ -95,7 +98,8 @@ internal ref struct JsonScanner(JsonInput input)
     public decimal ReadDecimal()
     {
         var mark = "{\"$\":\"M"u8;
-        if (_rest.StartsWith(mark) && JsonNumber.ReadShort(_rest[mark.Length..]) is (var digits, var scale, var isNegative, > 0 and var length))
+        if (_rest.StartsWith(mark)
+            && JsonNumber.ReadShort(_rest[mark.Length..]) is (var digits, var scale, var isNegative, > 0 and var length))
         {
             Skip(mark.Length + length);
             Expect("\"}"u8);

@@ -17,7 +17,8 @@ internal sealed class JsonSlot(JsonFormats formats, Type declared)
     private readonly bool _isSealed = formats.IsSealed(declared);
 
     // An array or a delegate may also be one for derived types.
-    private readonly bool _hasOneType = declared is { IsSealed: true, IsArray: false } && !declared.IsSubclassOf(typeof(Delegate));
+    private readonly bool _hasOneType = declared is { IsSealed: true, IsArray: false }
+        && !declared.IsSubclassOf(typeof(Delegate));
 
     private readonly bool _unwraps = formats.AreExact && declared == typeof(object);
 

@@ -5,7 +5,9 @@ namespace ActorUdp.Remote.Serializers;
 /// <summary>The names of a type's members in messages.</summary>
 internal sealed class MemberNames(JsonObjectContract contract)
 {
-    /// <summary>Skips a member that only other versions of the type have. Returns false if the input has failed instead.</summary>
+    /// <summary>
+    /// Skips a member that only other versions of the type have. Returns false if the input has failed instead.
+    /// </summary>
     public bool TrySkipUnknown(JsonInput input)
     {
         if (!input.TrySkip(","u8))
@@ -21,5 +23,6 @@ internal sealed class MemberNames(JsonObjectContract contract)
     }
 
     private bool IsKnown(string name) =>
-        contract.CreatorParameters.GetClosestMatchProperty(name) is not null || contract.Properties.GetClosestMatchProperty(name) is { Ignored: false };
+        contract.CreatorParameters.GetClosestMatchProperty(name) is not null
+        || contract.Properties.GetClosestMatchProperty(name) is { Ignored: false };
 }

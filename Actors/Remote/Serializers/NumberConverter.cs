@@ -5,8 +5,8 @@ using Newtonsoft.Json;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// Akka's converter for numbers and references, with a limit. If a message has an object in the place of a number, <c>{}</c>, the converter calls itself
-/// until the stack overflows, which ends the process.
+/// Akka's converter for numbers and references, with a limit. If a message has an object in the place of a number, <c>{}</c>, the
+/// converter calls itself until the stack overflows, which ends the process.
 /// </summary>
 /// <param name="akkas">Akka's converter.</param>
 /// <param name="system">The actor system.</param>
@@ -27,7 +27,8 @@ internal sealed class NumberConverter(JsonConverter akkas, ActorSystem system) :
 
     /// <summary>Whether Akka's converter reads members of this type.</summary>
     public static bool Converts(Type type) =>
-        type == typeof(int) || type == typeof(float) || type == typeof(decimal) || type == typeof(object) || typeof(ISurrogated).IsAssignableFrom(type);
+        type == typeof(int) || type == typeof(float) || type == typeof(decimal)
+        || type == typeof(object) || typeof(ISurrogated).IsAssignableFrom(type);
 
     public override bool CanConvert(Type objectType) => akkas.CanConvert(objectType);
 

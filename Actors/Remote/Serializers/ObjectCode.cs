@@ -12,8 +12,11 @@ internal static class ObjectCode
 {
     private const BindingFlags All = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
-    /// <summary>Creates the code that writes an object with a number, and with all members that don't have their default value.</summary>
-    public static Action<JsonOutput, object, int> Write(JsonFormats formats, JsonObjectContract contract, byte[] name, List<JsonMember> members)
+    /// <summary>
+    /// Creates the code that writes an object with a number, and with all members that don't have their default value.
+    /// </summary>
+    public static Action<JsonOutput, object, int> Write(
+        JsonFormats formats, JsonObjectContract contract, byte[] name, List<JsonMember> members)
     {
         var output = Expression.Parameter(typeof(JsonOutput));
         var boxed = Expression.Parameter(typeof(object));
@@ -41,7 +44,7 @@ internal static class ObjectCode
             var hasNumber = member.Contract.Writable || contract.CreatorParameters.Contains(member.Contract.PropertyName!);
             var value = Expression.Variable(member.Type);
             var get = member.Get(instance);
-            if (!member.HasPlainGetter)
+            if (!member.HasTrivialGetter)
             {
                 Expression getter = Expression.Constant(RecordedGetter.Of(member.Contract));
                 get = Expression.Convert(Expression.Call(output, nameof(JsonOutput.Get), null, getter, boxed), member.Type);
@@ -61,7 +64,8 @@ internal static class ObjectCode
         code.Add(JsonPen.Write(pen, "}"u8.ToArray()));
         code.Add(Expression.Call(pen, nameof(JsonPen.Lift), null));
         code.Add(Expression.Label(end));
-        return Expression.Lambda<Action<JsonOutput, object, int>>(Expression.Block([instance, pen], code), output, boxed, number).Compile();
+        return Expression.Lambda<Action<JsonOutput, object, int>>(Expression.Block([instance, pen], code), output, boxed, number)
+            .Compile();
     }
 
     /// <summary>Creates the code that reads an object. Returns null if only Newtonsoft can create it.</summary>
@@ -70,14 +74,14 @@ internal static class ObjectCode
         var constructor = FindConstructor(contract);
         var parameters = constructor?.GetParameters() ?? [];
         var creator = contract.OverrideCreator?.Target as ExactCreator;
-        var isPlain = creator is null && PlainCode.Is(constructor, contract.UnderlyingType);
+        var isPlain = creator is null && TrivialCode.Is(constructor, contract.UnderlyingType);
         var canBeCreated = constructor is not null || IsEmptyStruct(contract.UnderlyingType);
-        if (!canBeCreated || PlainCode.HasFinalizer(contract.UnderlyingType))
+        if (!canBeCreated || TrivialCode.HasFinalizer(contract.UnderlyingType))
             return null;
 
         // What Akka restores from a surrogate has a type, which must be checked. So a surrogate is never a placeholder.
         var isSurrogate = typeof(ISurrogate).IsAssignableFrom(contract.UnderlyingType);
-        var runsNoCode = isPlain && members.All(member => member.HasPlainSetter && member.HasPlainComparison);
+        var runsNoCode = isPlain && members.All(member => member.HasTrivialSetter && member.HasTrivialComparison);
         if (isSurrogate && !runsNoCode)
             return null;
         if (!Fits(formats, contract, parameters, members))
@@ -133,14 +137,15 @@ internal static class ObjectCode
         Expression CheckGetter(Expression scanner, JsonMember member) => member.IsReadBeforeSet
             ? JsonCode.Lifted(scanner, Expression.IfThen(
                 Expression.AndAlso(Expression.Not(Expression.Property(input, nameof(JsonInput.IsAtNull))), RunsCode(false)),
-                Expression.Call(Expression.Constant(member.Contract.ValueProvider), nameof(IValueProvider.GetValue), null, instance)))
+                Expression.Call(
+                    Expression.Constant(member.Contract.ValueProvider), nameof(IValueProvider.GetValue), null, instance)))
             : Expression.Empty();
 
         // Akka's reader doesn't set default values.
         Expression Set(JsonMember member, int i) => !member.Contract.Writable ? Expression.Empty() : Expression.IfThen(
             Expression.AndAlso(
-                Expression.AndAlso(RunsCode(member.HasPlainComparison), IsSet(member, values[i])),
-                RunsCode(member.HasPlainSetter)),
+                Expression.AndAlso(RunsCode(member.HasTrivialComparison), IsSet(member, values[i])),
+                RunsCode(member.HasTrivialSetter)),
             Store(member, instance, values[i]));
 
         Expression IsSet(JsonMember member, Expression value)
@@ -174,11 +179,15 @@ internal static class ObjectCode
         return Zero.IsUniqueIn(type) ? Expression.Empty() : Expression.Call(output, nameof(JsonOutput.OnOmitted), [type], value);
     }
 
-    /// <summary>Creates the code that reads members until the object ends. Akka writes them in the order of the contract.</summary>
+    /// <summary>
+    /// Creates the code that reads members until the object ends. Akka writes them in the order of the contract.
+    /// </summary>
     /// <param name="contract">The contract.</param>
     /// <param name="members">Its members.</param>
     /// <param name="input">The input.</param>
-    /// <param name="readValue">Gets the scanner and the index of a member, and creates the code for what follows its name.</param>
+    /// <param name="readValue">
+    /// Gets the scanner and the index of a member, and creates the code for what follows its name.
+    /// </param>
     private static BlockExpression ReadMembers(
         JsonObjectContract contract, List<JsonMember> members, Expression input, Func<Expression, int, Expression> readValue)
     {
@@ -194,7 +203,8 @@ internal static class ObjectCode
         }
         round.Add(Expression.Call(scanner, nameof(JsonScanner.Lift), null));
         round.Add(Expression.IfThen(Expression.Call(input, nameof(JsonInput.TryEndObject), null), Expression.Break(end)));
-        Expression isSkipped = Expression.Call(Expression.Constant(new MemberNames(contract)), nameof(MemberNames.TrySkipUnknown), null, input);
+        Expression isSkipped = Expression.Call(
+            Expression.Constant(new MemberNames(contract)), nameof(MemberNames.TrySkipUnknown), null, input);
         round.Add(Expression.IfThen(Expression.Not(isSkipped), Expression.Break(end)));
         return Expression.Block(
             [scanner, last],
@@ -217,12 +227,12 @@ internal static class ObjectCode
     {
         Expression provider = Expression.Constant(member.Contract.ValueProvider);
         Expression newtonsofts = Expression.Call(provider, nameof(IValueProvider.SetValue), null, Boxed(instance), Boxed(value));
-        if (!member.HasPlainSetter)
+        if (!member.HasTrivialSetter)
             return newtonsofts;
         if (member.IsOnlyStored)
             return member.Set(instance, value);
 
-        // If a plain setter refuses a value, it runs again, so that the exception is Newtonsoft's.
+        // If a trivial setter refuses a value, it runs again, so that the exception is Newtonsoft's.
         return Expression.TryCatch(
             Expression.Block(typeof(void), member.Set(instance, value)),
             Expression.Catch(typeof(Exception), Expression.Block(newtonsofts, Expression.Rethrow())));
@@ -270,14 +280,15 @@ internal static class ObjectCode
         static bool IsMarked(ConstructorInfo constructor) => constructor.IsDefined(typeof(JsonConstructorAttribute));
     }
 
-    private static bool Fits(JsonFormats formats, JsonObjectContract contract, ParameterInfo[] parameters, List<JsonMember> members)
+    private static bool Fits(
+        JsonFormats formats, JsonObjectContract contract, ParameterInfo[] parameters, List<JsonMember> members)
     {
         // The provider would set the member of a copy.
-        if (contract.UnderlyingType.IsValueType && members.Any(member => member.IsReadBeforeSet || !member.HasPlainSetter))
+        if (contract.UnderlyingType.IsValueType && members.Any(member => member.IsReadBeforeSet || !member.HasTrivialSetter))
             return false;
         if (parameters.Length == 0)
             return members.All(member => member.Parameter < 0);
-        if (parameters.Length != contract.CreatorParameters.Count || !contract.CreatorParameters.All(JsonMember.IsPlain))
+        if (parameters.Length != contract.CreatorParameters.Count || !contract.CreatorParameters.All(JsonMember.IsStandard))
             return false;
         return members.All(member => member.Parameter < 0 ? CanBeSetLater(member) : IsArgument(member));
 
@@ -294,8 +305,8 @@ internal static class ObjectCode
 }
 
 /// <summary>
-/// A getter that runs code of the application. If compiled code can't finish a message, Newtonsoft gets the values that the getters returned before, so
-/// that each runs once.
+/// A getter that runs code of the application. If compiled code can't finish a message, Newtonsoft gets the values that the
+/// getters returned before, so that each runs once.
 /// </summary>
 internal sealed class RecordedGetter(IValueProvider getter) : IValueProvider
 {

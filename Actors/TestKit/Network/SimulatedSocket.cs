@@ -51,11 +51,11 @@ internal sealed class SimulatedSocket(Fabric fabric, HostNetwork network, IPEndP
         }
     }
 
-    public SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to) => SendTrain(datagram, datagram.Length, to, out _);
+    public SocketError SendTo(ReadOnlySpan<byte> datagram, SocketAddress to) => SendBatch(datagram, datagram.Length, to, out _);
 
-    public SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+    public SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
     {
-        sent = _severed ? train.Length : 0;
+        sent = _severed ? batch.Length : 0;
         if (_severed)
             return SocketError.Success;
         if (_closed)
@@ -64,10 +64,10 @@ internal sealed class SimulatedSocket(Fabric fabric, HostNetwork network, IPEndP
             return SocketError.NetworkUnreachable;
         if (Host.FailsUdpSends && !IsTcp)
             return SocketError.NoBufferSpaceAvailable;
-        var count = train.IsEmpty ? 1 : (train.Length + segment - 1) / segment;
+        var count = batch.IsEmpty ? 1 : (batch.Length + segment - 1) / segment;
         for (var position = 0; position < count; position++)
         {
-            var datagram = train.Slice(sent, Math.Min(segment, train.Length - sent));
+            var datagram = batch.Slice(sent, Math.Min(segment, batch.Length - sent));
             var target = remote ?? EndPointOf(to.Buffer.Span);
             if (SendsBatches)
                 fabric.Send(this, target, datagram, position, count);

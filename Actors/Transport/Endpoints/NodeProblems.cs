@@ -6,7 +6,8 @@ namespace ActorUdp.Endpoints;
 /// <summary>Makes the list of what is wrong with a node now. Nothing else judges that. Thread-safe.</summary>
 internal static class NodeProblems
 {
-    public static Problem ShutDown { get; } = Problem.Fatal(NodeProblemKind.ShutDown, "The actor system has shut down. Restart this process.");
+    public static Problem ShutDown { get; } =
+        Problem.Fatal(NodeProblemKind.ShutDown, "The actor system has shut down. Restart this process.");
 
     /// <summary>The same for any actor system. It doesn't start the transport.</summary>
     public static Problem[] Of(ActorSystem system)
@@ -70,18 +71,25 @@ internal static class NodeProblems
         if (tls?.Expiry is { IsNear: true } expiry)
             yield return Problem.BadOrNote(expiry.IsPast, NodeProblemKind.Keys, $"{expiry}");
         if (tls?.Problem is { Text: var problem })
-            yield return Problem.Warning(NodeProblemKind.Keys, $"{problem.TrimEnd('.')}. Correct the keys before this node restarts.");
+        {
+            yield return Problem.Warning(
+                NodeProblemKind.Keys, $"{problem.TrimEnd('.')}. Correct the keys before this node restarts.");
+        }
     }
 
     // The health check is about Akka's messages, so these don't change its status.
     private static IEnumerable<Problem> OfChannels(IEnumerable<OutboundLink> all)
     {
-        var links = all.Where(link => (link.AkkaLink is null || link.IsKept) && link is { IsResting: false, Events.HasShutDown: false })
+        var links = all.Where(
+            link => (link.AkkaLink is null || link.IsKept) && link is { IsResting: false, Events.HasShutDown: false })
             .Where(link => link.AkkaLink?.IsUsed != true)
             .ToLookup(link => link.Connection.State == OutboundState.Established);
         var missing = links[false].Where(link => link.Waits.Unavailable is not null);
         if (NodeNames.Of(missing.Select(link => link.Name.HostAndPort)) is { } unreachable)
-            yield return new(NodeProblemKind.NodeMissing, $"Channels can't reach {unreachable}.", IsBad: true, ProblemHealth.Healthy);
+        {
+            yield return new(
+                NodeProblemKind.NodeMissing, $"Channels can't reach {unreachable}.", IsBad: true, ProblemHealth.Healthy);
+        }
         var detours = links[true].Where(link => link.UsesTcp && link.Peer.WebSocketUri is null && !link.Services.UsesOnlyTcp);
         foreach (var alike in detours.GroupBy(link => link.OnlyProbesPass, link => link.Name.HostAndPort))
             yield return Problem.Note(NodeProblemKind.UsesTcp, ReasonText.OfTcp(NodeNames.Of(alike)!, onlyProbesPass: alike.Key));

@@ -50,11 +50,11 @@ internal ref struct MessageWriter
     public int FurtherMessages { get; init; }
 
     /// <summary>Whether the message is for the connection that exists now.</summary>
-    public readonly bool IsConnected => Epoch != 0 && Connection.Terms.Epoch == Epoch;
+    public readonly bool IsConnected => Epoch != 0 && Connection.Parameters.Epoch == Epoch;
 
     /// <summary>Whether the message may use a feature.</summary>
     public readonly bool Allows(Features feature) =>
-        Connection.Terms is var terms && terms.Epoch == Epoch && terms.Allows(feature);
+        Connection.Parameters is var parameters && parameters.Epoch == Epoch && parameters.Allows(feature);
 
     /// <summary>Writes that the payload is compressed, if the connection allows it. Then send the compressed one.</summary>
     /// <param name="mark">The first byte of such a message.</param>

@@ -48,7 +48,7 @@ internal enum SecondPathUse
 /// </param>
 /// <param name="CheckTime">
 /// How long it took to find the peer's TCP port open, in nanoseconds. Akka's remoting only then begins its own lookup and
-/// connection, and gets its whole patience for them.
+/// connection, and gets the whole timeout for them.
 /// </param>
 internal readonly record struct RouteFacts(
     bool AllowsSecondPath, long? PausedUntil, bool IsRefused, bool IsUnknown, bool IsRemoved, bool IsRejecting,
@@ -56,21 +56,23 @@ internal readonly record struct RouteFacts(
 
 /// <summary>How long messages wait for a peer that doesn't answer, in nanoseconds.</summary>
 /// <param name="Answer">While the first answer of the peer is missing.</param>
-/// <param name="Gate">If nobody listens at its address. Also how long messages aren't accepted after others were given up.</param>
+/// <param name="Gate">
+/// If nobody listens at its address. Also how long messages aren't accepted after others were given up.
+/// </param>
 /// <param name="System">For system messages.</param>
-internal sealed record Patience(long Answer, long Gate, long System);
+internal sealed record PeerTimeouts(long Answer, long Gate, long System);
 
 /// <summary>
 /// Decides on which path one peer is reached, and how long messages wait for it. <see cref="RouteTable"/> has its states, and
 /// <see cref="PeerDialing"/> tells the story. Pure: what happens and the time are arguments. Owned by the sender.
 /// </summary>
-/// <param name="patience">How long messages wait; null: the connection alone decides that.</param>
+/// <param name="timeouts">How long messages wait; null: the connection alone decides that.</param>
 /// <param name="now">The current time.</param>
-internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
+internal sealed class PeerRoute(PeerTimeouts? timeouts, MonotonicNanos now)
 {
     /// <summary>
-    /// How long a peer may take for its first answer over UDP until the second path is tried as well. Nodes on busy machines answer late, and many TCP
-    /// connections would make them even slower.
+    /// How long a peer may take for its first answer over UDP until the second path is tried as well. Nodes on busy machines
+    /// answer late, and many TCP connections would make them even slower.
     /// </summary>
     public const long DialGrace = MonotonicNanos.PerSecond;
 
@@ -93,13 +95,14 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     public const long ProbeInterval = 5 * MonotonicNanos.PerSecond;
 
     /// <summary>
-    /// How long a peer may be silent on the second path until it is asked over UDP again. A busy one must be able to answer in this time.
+    /// How long a peer may be silent on the second path until it is asked over UDP again.
+    /// A busy one must be able to answer in this time.
     /// </summary>
-    public const long SecondPathPatience = 5 * MonotonicNanos.PerSecond;
+    public const long SecondPathTimeout = 5 * MonotonicNanos.PerSecond;
 
     /// <summary>
-    /// The pause after a failed TLS handshake. It is longer than the time between two dials, because a certificate that fails over UDP isn't tried over
-    /// TCP.
+    /// The pause after a failed TLS handshake. It is longer than the time between two dials, because a certificate that fails
+    /// over UDP isn't tried over TCP.
     /// </summary>
     public const long TlsPause = 10 * MonotonicNanos.PerSecond;
 
@@ -115,7 +118,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     private const long Never = long.MinValue / 2;
 
     private readonly PeerSilence _silence = new(now);
-    private readonly RelapseWait _return = new();
+    private readonly PathBackoff _return = new();
     private RouteState _state = RouteState.Asked;
     private long _waitingSince = now.Value;
     private long _triedAt = Never;
@@ -159,7 +162,9 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// <summary>Whether the peer has just answered on the second path, and has been asked over UDP once more.</summary>
     public bool IsLastChance => _isLastChance;
 
-    /// <summary>Whether a peer that has answered over UDP may only have paused. UDP has failed if the silence outlasts that.</summary>
+    /// <summary>
+    /// Whether a peer that has answered over UDP may only have paused. UDP has failed if the silence outlasts that.
+    /// </summary>
     public bool MayBePaused
     {
         get
@@ -173,15 +178,18 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     public MonotonicNanos? HeardAt { get; private set; }
 
     /// <summary>Whether UDP has last failed soon after messages had returned to it.</summary>
-    public bool IsRelapse => _return.IsRelapse;
+    public bool HasFailedAgain => _return.HasFailedAgain;
 
     /// <summary>Whether it isn't known yet whether and how the peer answers. Messages wait.</summary>
-    public bool IsUndecided => !IsConnected && _state != RouteState.Plain;
+    public bool IsUndecided => !IsConnected && _state != RouteState.AkkaRemote;
 
     /// <summary>Whether datagrams use the second path.</summary>
     public bool UsesSecondPath => _state is RouteState.AskedOnSecondPath or RouteState.SecondPath or RouteState.SecondPathSilent;
 
-    /// <summary>Whether datagrams use a flow over UDP that doesn't deliver. It may have the fault of the address, so TCP is tried beside it.</summary>
+    /// <summary>
+    /// Whether datagrams use a flow over UDP that doesn't deliver. It may have the fault of the address, so TCP is tried beside
+    /// it.
+    /// </summary>
     public bool IsOnSilentFlow => _isUdpFlow && UsesSecondPath && !Responds;
 
     /// <summary>Whether an attempt to find the second path has failed since the peer last answered.</summary>
@@ -195,7 +203,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
 
     private long PathAt => _state switch
     {
-        RouteState.Plain => Deadline.Never,
+        RouteState.AkkaRemote => Deadline.Never,
 
         // The facts are only read again when the answer is overdue.
         RouteState.Udp when _silence.OverdueAt > _polledAt => _silence.OverdueAt,
@@ -211,18 +219,18 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         _ => Math.Max(_defersRefusal ? Never : _silence.Since + Grace, AttemptAt),
     };
 
-    private long SecondPathFailsAt => _silence.Since + SecondPathPatience;
+    private long SecondPathFailsAt => _silence.Since + SecondPathTimeout;
 
     private long AttemptAt => Facts.AllowsSecondPath
         ? Math.Max(Math.Max(_triedAt + AttemptInterval, _tlsFailedAt + TlsPause), Facts.PausedUntil ?? Never)
         : Deadline.Never;
 
     // The first of the times in GiveUp that the last poll hasn't reached.
-    private long GiveUpAt => patience is not null && IsUndecided
-        ? Deadline.Earliest(Later(_waitingSince + Longest), Later(_expectedAt + Longest), Later(_waitingSince + patience.System))
+    private long GiveUpAt => timeouts is not null && IsUndecided
+        ? Deadline.Earliest(Later(_waitingSince + Longest), Later(_expectedAt + Longest), Later(_waitingSince + timeouts.System))
         : Deadline.Never;
 
-    private long Longest => Facts.IsRefused ? Math.Min(patience!.Gate, patience.Answer) : patience!.Answer + Facts.CheckTime;
+    private long Longest => Facts.IsRefused ? Math.Min(timeouts!.Gate, timeouts.Answer) : timeouts!.Answer + Facts.CheckTime;
 
     private long Grace => _state switch
     {
@@ -230,7 +238,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         RouteState.Settling => 0,
         RouteState.Asked or RouteState.Udp when Facts.HasDialedOnSecondPath => 0,
         _ when _isLastChance => HeadStart,
-        RouteState.Asked => patience is null || _wasProving ? DialGrace : HeadStart,
+        RouteState.Asked => timeouts is null || _wasProving ? DialGrace : HeadStart,
         _ => SilenceGrace,
     };
 
@@ -258,14 +266,14 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         _isLastChance = false;
         if (!wasUndecided && IsUndecided)
             _waitingSince = now.Value;
-        if (Responds || next == RouteState.Plain)
+        if (Responds || next == RouteState.AkkaRemote)
         {
             _probedAt = now.Value;
             _emptyAnswers = 0;
             _wasMissing = false;
             _defersRefusal = false;
         }
-        if (next == RouteState.Plain)
+        if (next == RouteState.AkkaRemote)
         {
             _triedAt = Never;
             _gaveUpAt = Never;
@@ -275,7 +283,9 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     }
 
     /// <summary>A turn of the owner begins. The time by which it is late is no silence, because the node didn't listen.</summary>
-    /// <param name="due">When the turn was due. Work that the last turn has left undone waits for something else, and isn't late.</param>
+    /// <param name="due">
+    /// When the turn was due. Work that the last turn has left undone waits for something else, and isn't late.
+    /// </param>
     /// <param name="now">The current time.</param>
     public void OnTurn(MonotonicNanos due, MonotonicNanos now)
     {
@@ -342,7 +352,8 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
 
     /// <summary>The network reported that nobody listens at the peer's UDP port.</summary>
     /// <returns>
-    /// True if the second path is tried first. If that fails, <see cref="OnSecondPathMissing"/> returns true, and the refusal counts.
+    /// True if the second path is tried first. If that fails, <see cref="OnSecondPathMissing"/> returns true, and the refusal
+    /// counts.
     /// </returns>
     public bool OnRefused(MonotonicNanos now)
     {
@@ -390,7 +401,9 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         return SecondPathUse.Now;
     }
 
-    /// <summary>The peer has answered a probe over UDP. That doesn't show that data arrives, so it waits after a relapse.</summary>
+    /// <summary>
+    /// The peer has answered a probe over UDP. That doesn't show that data arrives, so it waits after a repeated failure.
+    /// </summary>
     /// <returns>Whether datagrams return to UDP.</returns>
     public bool OnUdpAnswered(MonotonicNanos now)
     {
@@ -443,12 +456,14 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         return _emptyAnswers >= EmptyAnswersNeeded && Fire(TransportMissing, now);
     }
 
-    /// <summary>The peer answered through Akka's own remoting that it has this transport. All that was sent there before has arrived.</summary>
+    /// <summary>
+    /// The peer answered through Akka's own remoting that it has this transport. All that was sent there before has arrived.
+    /// </summary>
     public void OnTransportAnswered(MonotonicNanos now)
     {
         _emptyAnswers = 0;
         if (_state == RouteState.Settling)
-            Fire(PlainEnded, now);
+            Fire(AkkaRemoteEnded, now);
     }
 
     /// <summary>The peer has connected to this node.</summary>
@@ -459,12 +474,12 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
         Fire(TransportFound, now);
 
         // Replies wait for a path, although earlier messages were given up. Not for ever: another node may claim this address.
-        if (IsUndecided && now.Value - _expectedAt >= 2 * patience?.Answer)
+        if (IsUndecided && now.Value - _expectedAt >= 2 * timeouts?.Answer)
             _expectedAt = now.Value;
     }
 
     /// <summary>
-    /// Messages name a new actor system at the peer's address. They get the whole patience, and don't use the second path of
+    /// Messages name a new actor system at the peer's address. They get the whole timeout, and don't use the second path of
     /// another system. If the peer has responded until now, it may have been replaced.
     /// </summary>
     public void OnRenamed(MonotonicNanos now)
@@ -490,7 +505,7 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     /// <returns>Whether the pause has ended with it.</returns>
     public bool OnMessageWaits(MonotonicNanos since)
     {
-        if (_gaveUpAt == Never || since.Value - _gaveUpAt < Math.Max(patience!.Gate, 1))
+        if (_gaveUpAt == Never || since.Value - _gaveUpAt < Math.Max(timeouts!.Gate, 1))
             return false;
         BeginToWait(since);
         return true;
@@ -515,14 +530,15 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
             _checksSoon = false;
             work = RouteWork.TrySecondPath;
         }
-        return IsUndecided && patience is not null ? work | GiveUp(now.Value) : work;
+        return IsUndecided && timeouts is not null ? work | GiveUp(now.Value) : work;
     }
 
     /// <summary>The peer runs. If its answer over UDP is overdue, it counts as silent without a further wait.</summary>
     /// <returns>Whether it has become silent.</returns>
     private bool OnHeardElsewhere(MonotonicNanos now) => _state == RouteState.Udp && !IsWell(now) && Fire(Silent, now);
 
-    private bool IsLongOverdue(MonotonicNanos now) => now.Value >= _silence.OverdueAt && now.Value - _silence.UnansweredSince >= DialGrace;
+    private bool IsLongOverdue(MonotonicNanos now) =>
+        now.Value >= _silence.OverdueAt && now.Value - _silence.UnansweredSince >= DialGrace;
 
     private void EndAttempt()
     {
@@ -540,13 +556,13 @@ internal sealed class PeerRoute(Patience? patience, MonotonicNanos now)
     {
         var waited = now - _waitingSince;
         if (waited >= Longest)
-            Fire(PlainEnded, new MonotonicNanos(now));
+            Fire(AkkaRemoteEnded, new MonotonicNanos(now));
         if (!Facts.IsRemoved && (waited < Longest || now - _expectedAt < Longest))
             return RouteWork.None;
         if (_gaveUpAt == Never)
             _gaveUpAt = now;
         // A process that never answered can't miss them. As dead letters, they tell watchers that the actor doesn't exist.
-        return waited >= patience!.System || Facts.IsRemoved || (Facts.IsRefused && Facts.IsUnknown)
+        return waited >= timeouts!.System || Facts.IsRemoved || (Facts.IsRefused && Facts.IsUnknown)
             ? RouteWork.GiveUp | RouteWork.GiveUpSystem
             : RouteWork.GiveUp;
     }

@@ -136,10 +136,10 @@ internal sealed class TransferNode : IAsyncDisposable
 
     private sealed class CutSocket(IDatagramSocket inner, TransferNode node) : FaultySocket(inner)
     {
-        public override SocketError SendTrain(ReadOnlySpan<byte> train, int segment, SocketAddress to, out int sent)
+        public override SocketError SendBatch(ReadOnlySpan<byte> batch, int segment, SocketAddress to, out int sent)
         {
-            sent = train.Length;
-            return node.IsCut ? SocketError.Success : base.SendTrain(train, segment, to, out sent);
+            sent = batch.Length;
+            return node.IsCut ? SocketError.Success : base.SendBatch(batch, segment, to, out sent);
         }
     }
 }

@@ -10,4 +10,5 @@ const string Settings = $"""
 var client = ActorSystem.Create("client", Settings);
 var server = (ExtendedActorSystem)ActorSystem.Create("server", Settings);
 server.ActorOf(Props.Create<Desk>(), "desk");
-await Desk.AskAsync(client, await client.ActorSelection($"{server.Provider.DefaultAddress}/user/desk").ResolveOne(Desk.Patience));
+await Desk.AskAsync(
+    client, await client.ActorSelection($"{server.Provider.DefaultAddress}/user/desk").ResolveOne(Desk.TimeLimit));

@@ -28,7 +28,7 @@ public sealed class Desk : UntypedActor
     // Code for a type of JSON is compiled after 200 messages.
     private const int Rounds = 500;
 
-    public static TimeSpan Patience { get; } = TimeSpan.FromMinutes(2);
+    public static TimeSpan TimeLimit { get; } = TimeSpan.FromMinutes(2);
 
     /// <summary>Sends messages of each format, and prints whether they have arrived unchanged.</summary>
     public static async Task AskAsync(ActorSystem system, IActorRef desk)
@@ -46,7 +46,7 @@ public sealed class Desk : UntypedActor
         {
             HashSet<string> answers = [];
             for (var i = 0; i < Rounds; i++)
-                answers.Add(await desk.Ask<string>(message, Patience));
+                answers.Add(await desk.Ask<string>(message, TimeLimit));
             var result = answers.SetEquals([TextOf(message)]) ? "unchanged" : $"as {string.Join(" and ", answers)}";
             Console.WriteLine($"{message.GetType().Name} arrives {result}");
         }

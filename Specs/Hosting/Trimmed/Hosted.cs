@@ -36,14 +36,14 @@ var engine = new Engine();
 var leader = new ConsensusTransport(one, new Engine());
 leader.Replicas.Add(shard: 7, replica: 2, new ConsensusTransport(other, engine).LocalAddress);
 leader.Send(new MessageHeader(Shard: 7, From: 1, To: 2, TrafficClass.Heartbeat), "term 5"u8);
-Console.WriteLine($"Consensus delivers: {await engine.Received.Task.WaitAsync(Desk.Patience)}");
+Console.WriteLine($"Consensus delivers: {await engine.Received.Task.WaitAsync(Desk.TimeLimit)}");
 
 await using var network = new SimulatedNetwork(1, SimulatedTime.Virtual);
 var (server, client) = (network.CreateHost("server", SetUp), network.CreateHost("client", SetUp));
-await network.Until(Task.WhenAll(server.Started, client.Started), Desk.Patience);
+await network.Until(Task.WhenAll(server.Started, client.Started), Desk.TimeLimit);
 var desk = client.System.ActorSelection($"{((ExtendedActorSystem)server.System).Provider.DefaultAddress}/user/desk");
-var asking = client.Run(async () => Console.WriteLine($"TestKit delivers: {await desk.Ask<string>("tea", Desk.Patience)}"));
-await network.Until(asking, Desk.Patience);
+var asking = client.Run(async () => Console.WriteLine($"TestKit delivers: {await desk.Ask<string>("tea", Desk.TimeLimit)}"));
+await network.Until(asking, Desk.TimeLimit);
 
 static void SetUp(IServiceCollection services) => services.AddAkka("shop", akka => akka
     .WithRemoting("localhost", 0).WithActorUdp().WithActors((system, _) => system.ActorOf(Props.Create<Desk>(), "desk")));

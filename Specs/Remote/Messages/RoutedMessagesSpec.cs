@@ -43,13 +43,13 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
         {
             foreach (var router in (IActorRef[])[_client.System.ActorOf(props), await StartAsChild(props)])
             {
-                await router.Ask("has started", Patience);
+                await router.Ask("has started", TimeLimit);
                 using var gate = new SerializerGate(_client, _slow);
 
-                await Task.Run(() => router.Tell(_slow, sender)).WaitAsync(Patience);
+                await Task.Run(() => router.Tell(_slow, sender)).WaitAsync(TimeLimit);
 
                 gate.Open();
-                await sender.ExpectMsgAsync(_slow, Patience);
+                await sender.ExpectMsgAsync(_slow, TimeLimit);
             }
         }
     }
@@ -70,7 +70,7 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
 
         Assert.True(resizer.HasRun);
         for (var number = 0; number < 3; number++)
-            Assert.Equal(number, await pool.Ask<int>(number, Patience));
+            Assert.Equal(number, await pool.Ask<int>(number, TimeLimit));
     }
 
     [Fact]
@@ -80,8 +80,8 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
         var watched = _client.Echo("watched");
         var remote = await _host.Resolve(_client, "watched");
         await _routee.WatchAsync(remote);
-        await _host.Provider.RemoteWatcher.Ask(new Identify(0), Patience);
-        await remote.Ask("follows the watch", Patience);
+        await _host.Provider.RemoteWatcher.Ask(new Identify(0), TimeLimit);
+        await remote.Ask("follows the watch", TimeLimit);
         var other = _client.Provider.ResolveActorRef(_host.Echo("other").Path.ToStringWithAddress(_host.Address));
         using var gate = new SerializerGate(_client, _slow);
         var router = await BlockAsync(gate);
@@ -89,14 +89,14 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
         _client.Provider.ResolveActorRef(RouteePath).Tell("by reference");
         router.Tell("by router");
         _client.System.ActorSelection(RouteePath).Tell("by selection");
-        await watched.GracefulStop(Patience);
+        await watched.GracefulStop(TimeLimit);
         await Eventually.Holds(() => Waiting() == 5, () => $"{Waiting()} messages wait.");
-        await other.Ask("doesn't wait", Patience);
+        await other.Ask("doesn't wait", TimeLimit);
 
         Assert.False(_routee.HasMessages);
         gate.Open();
-        Assert.Equal([_slow, "by reference", "by router", "by selection"], _routee.ReceiveN(4, Patience));
-        await _routee.ExpectTerminatedAsync(remote, Patience);
+        Assert.Equal([_slow, "by reference", "by router", "by selection"], _routee.ReceiveN(4, TimeLimit));
+        await _routee.ExpectTerminatedAsync(remote, TimeLimit);
     }
 
     [Fact]
@@ -115,7 +115,7 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
         router.Tell("after");
         gate.Open();
 
-        Assert.Equal([_slow, "before", "after"], _routee.ReceiveN(3, Patience));
+        Assert.Equal([_slow, "before", "after"], _routee.ReceiveN(3, TimeLimit));
         Assert.Equal("refused", ContentOf(Assert.Single(deadLetters)));
     }
 
@@ -137,7 +137,7 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
             () => "The shutdown hasn't got that far.");
         gate.Open();
         if (endsInTime)
-            Assert.Equal([_slow, "later"], _routee.ReceiveN(2, Patience));
+            Assert.Equal([_slow, "later"], _routee.ReceiveN(2, TimeLimit));
     }
 
     [Fact]
@@ -145,7 +145,7 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
     public async Task An_ordinary_sender_serializes_on_its_own_thread()
     {
         StartClient();
-        await _client.System.ActorOf(Group).Ask(new GetRoutees(), Patience);
+        await _client.System.ActorOf(Group).Ask(new GetRoutees(), TimeLimit);
         await _client.Reaches(_host);
         List<Thread> threads = [];
         ObservedSerializer.Observer.Of(_client.System).Serializing = _ => threads.Add(Thread.CurrentThread);
@@ -165,13 +165,13 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
     private async Task AwaitSystemMessages()
     {
         var atHost = Deploy.None.WithScope(new RemoteScope(_host.Address));
-        await _client.System.ActorOf(Props.Create<RemoteNode.EchoActor>().WithDeploy(atHost)).GracefulStop(Patience);
-        await _host.Provider.RemoteWatcher.Ask(new Identify(0), Patience);
+        await _client.System.ActorOf(Props.Create<RemoteNode.EchoActor>().WithDeploy(atHost)).GracefulStop(TimeLimit);
+        await _host.Provider.RemoteWatcher.Ask(new Identify(0), TimeLimit);
     }
 
     /// <summary>Akka starts a child of the guardian later, and any other one at once.</summary>
     private Task<IActorRef> StartAsChild(Props props) =>
-        _client.System.ActorOf(Props.Create(() => new Parent())).Ask<IActorRef>(props, Patience);
+        _client.System.ActorOf(Props.Create(() => new Parent())).Ask<IActorRef>(props, TimeLimit);
 
     private long Waiting() => NodeWiring.Of(_client.System)!.Peers.Unserialized;
 
@@ -180,9 +180,9 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
     {
         var router = _client.System.ActorOf(Group);
         router.Tell("has started");
-        await _routee.ExpectMsgAsync("has started", Patience);
-        await Task.Run(() => router.Tell(_slow)).WaitAsync(Patience);
-        await gate.Reached.WaitAsync(Patience);
+        await _routee.ExpectMsgAsync("has started", TimeLimit);
+        await Task.Run(() => router.Tell(_slow)).WaitAsync(TimeLimit);
+        await gate.Reached.WaitAsync(TimeLimit);
         return router;
     }
 

@@ -112,7 +112,7 @@ internal sealed class SimulatedService(SimulatedNetwork network, string settings
     public async Task<SortedDictionary<Traffic, TrafficVerdict>> Judge(long since = 0)
     {
         for (var before = -1; _entries.Count is var now && now != before; before = now)
-            await Work(1.5 * Cart.Patience, rate: 0);
+            await Work(1.5 * Cart.TimeLimit, rate: 0);
         return Ledger.Judge(_entries.Where(entry => !(entry.Request?.SentAt < since)));
     }
 

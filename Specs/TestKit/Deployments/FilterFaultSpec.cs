@@ -26,7 +26,7 @@ public sealed class FilterFaultSpec
         await cluster.AllHaveLeft();
         cluster.Send("p", shard: -1, EntityKind.Persistent, count: 3, nodes.Proxy);
 
-        await HasSteppedAside(cluster, "p", "/user/one-proxy");
+        await IsBypassed(cluster, "p", "/user/one-proxy");
     }
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class FilterFaultSpec
         await cluster.Pass(TimeSpan.FromSeconds(3));
         cluster.Send("a", shard: 0, EntityKind.Plain);
 
-        await HasSteppedAside(cluster, "a", "/system/sharding/orders/0");
+        await IsBypassed(cluster, "a", "/system/sharding/orders/0");
         Assert.Contains("0-Plain", cluster.ActorsOn("b"));
     }
 
@@ -60,7 +60,7 @@ public sealed class FilterFaultSpec
         await cluster.Pass(TimeSpan.FromSeconds(3));
         cluster.Staying.ForEach(node => cluster.Send(node, shard: 0, EntityKind.Plain));
 
-        await HasSteppedAside(cluster, "a", "/system/sharding/orders");
+        await IsBypassed(cluster, "a", "/system/sharding/orders");
         Assert.DoesNotContain("0-Plain", cluster.ActorsOn("a"));
     }
 
@@ -81,7 +81,7 @@ public sealed class FilterFaultSpec
         await cluster.Pass(TimeSpan.FromSeconds(0.2));
         cluster.Network.HealAll();
 
-        await HasSteppedAside(cluster, "b", "/system/sharding/orders");
+        await IsBypassed(cluster, "b", "/system/sharding/orders");
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed class FilterFaultSpec
 
     private static void Break(object owner, string field) => FieldOf(owner, field).SetValue(owner, null);
 
-    private static async Task HasSteppedAside(DeployedCluster cluster, string node, string actor)
+    private static async Task IsBypassed(DeployedCluster cluster, string node, string actor)
     {
         Assert.Empty(await cluster.Settle());
         Assert.Empty(cluster.Network.Lives.Duplicates);

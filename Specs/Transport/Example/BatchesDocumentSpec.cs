@@ -11,7 +11,8 @@ public sealed class BatchesDocumentSpec
         await using var server = Node.Start("server");
         await using var client = Node.Start("client");
 
-        Assert.Equal((new SendBatchResult(SendResult.Accepted, 3), 60), await BatchesExample.Run(server.Udp, client.Udp, server.Address));
+        Assert.Equal(
+            (new SendBatchResult(SendResult.Accepted, 3), 60), await BatchesExample.Run(server.Udp, client.Udp, server.Address));
     }
 
     [Fact]

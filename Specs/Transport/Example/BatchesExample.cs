@@ -4,7 +4,8 @@ namespace ActorUdp.Specs.Transport.Example;
 
 public static class BatchesExample
 {
-    public static async Task<(SendBatchResult Sent, long Total)> Run(UdpTransport server, UdpTransport client, PeerAddress address)
+    public static async Task<(SendBatchResult Sent, long Total)> Run(
+        UdpTransport server, UdpTransport client, PeerAddress address)
     {
         // <example-batches>
         // At the receiving node: the messages that have arrived together.

@@ -7,7 +7,7 @@ namespace ActorUdp.Specs.Transport.Messaging;
 /// <summary>Messages are sent and received in batches.</summary>
 public sealed class BatchSpec : IAsyncLifetime
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(30);
 
     // SendTogether needs handlers and senders on one thread.
     private readonly Node _a = Node.Start("a", """
@@ -71,7 +71,7 @@ public sealed class BatchSpec : IAsyncLifetime
         Assert.Equal("1", await replies.NextText());
         SendTogether(channel, "1", "2", "3", "4", "5");
         Assert.Equal("5", await replies.NextText());
-        Assert.True(await _a.Udp.FlushAsync(_b.Address, _patience));
+        Assert.True(await _a.Udp.FlushAsync(_b.Address, _timeLimit));
         Assert.Equal(6, _b.Udp.Counters.MessagesDelivered);
     }
 
@@ -97,7 +97,7 @@ public sealed class BatchSpec : IAsyncLifetime
         var count = 0;
         _b.Udp.Register("slow", batch =>
         {
-            release.Wait(_patience);
+            release.Wait(_timeLimit);
             foreach (var message in batch)
                 count += message.Payload.Length == 100 ? 1 : 1_000_000;
         });
@@ -110,8 +110,8 @@ public sealed class BatchSpec : IAsyncLifetime
         var rest = channel.SendBatchAsync(batch.AsMemory(sent.Accepted));
         release.Set();
 
-        Assert.Equal(new SendBatchResult(SendResult.Accepted, 2_000 - sent.Accepted), await rest.AsTask().WaitAsync(_patience));
-        Assert.True(await _a.Udp.FlushAsync(_b.Address, _patience));
+        Assert.Equal(new SendBatchResult(SendResult.Accepted, 2_000 - sent.Accepted), await rest.AsTask().WaitAsync(_timeLimit));
+        Assert.True(await _a.Udp.FlushAsync(_b.Address, _timeLimit));
         Assert.Equal(2_000, count);
     }
 
@@ -133,7 +133,7 @@ public sealed class BatchSpec : IAsyncLifetime
         channel.TrySendBatch(Batch("0", "1", "2", "x", "3", "x", "x", "4"));
 
         Assert.Equal("01234", await Seen(5));
-        Assert.True(await _a.Udp.FlushAsync(_b.Address, _patience));
+        Assert.True(await _a.Udp.FlushAsync(_b.Address, _timeLimit));
         Assert.Equal((5, 3), (_b.Udp.Counters.MessagesDelivered, _b.Udp.Counters.Of(MessageDropReason.HandlerFailed)));
         Assert.Equal("picky: InvalidOperationException: not that one", (await drops.Next()).Detail);
     }
@@ -242,7 +242,7 @@ public sealed class BatchSpec : IAsyncLifetime
             Assert.Equal(SendResult.Accepted, (await channels[to].SendBatchAsync(batch)).Result);
             all += batch.Length;
         }
-        Assert.True(await Task.Run(() => done.Wait(_patience)));
+        Assert.True(await Task.Run(() => done.Wait(_timeLimit)));
         Assert.Equal(sent, next);
     }
 
@@ -298,7 +298,7 @@ public sealed class BatchSpec : IAsyncLifetime
 
     private async Task<string> Seen(int messages)
     {
-        using var late = new CancellationTokenSource(_patience);
+        using var late = new CancellationTokenSource(_timeLimit);
         var all = "";
         for (var i = 0; i < messages; i++)
             all += await _seen.Reader.ReadAsync(late.Token);

@@ -6,7 +6,7 @@ namespace ActorUdp.Specs.Transport.Messaging;
 /// <summary>The memory of a send queue is reused more than a million times, as after some GB on one lane.</summary>
 public sealed class ReusedQueueSpec : IAsyncLifetime
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(30);
 
     private readonly Node _a = Node.Start("a");
     private readonly Node _b = Node.Start("b");
@@ -46,7 +46,7 @@ public sealed class ReusedQueueSpec : IAsyncLifetime
                 batch[i] = message;
             }
             Assert.Equal(SendResult.Accepted, count == 1 ? channel.TrySend(batch[0].Span) : channel.TrySendBatch(batch).Result);
-            Assert.True(await _a.Udp.FlushAsync(_b.Address, _patience));
+            Assert.True(await _a.Udp.FlushAsync(_b.Address, _timeLimit));
         }
     }
 

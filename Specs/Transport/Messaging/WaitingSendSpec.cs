@@ -5,7 +5,7 @@ namespace ActorUdp.Specs.Transport.Messaging;
 /// <summary><c>SendAsync</c> waits while the queue is full, and no longer.</summary>
 public sealed class WaitingSendSpec : IAsyncLifetime
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(30);
 
     private readonly Node _node =
         Node.Start("node", "send-queue.ordinary = 64 KiB, handshake-timeout = 1 s, shutdown-flush-timeout = 500 ms, path = udp");
@@ -20,7 +20,7 @@ public sealed class WaitingSendSpec : IAsyncLifetime
     {
         using var mute = new MuteSocket();
         var waiting = FillAndSend(mute.Address);
-        Assert.Equal(SendResult.NotConnected, await waiting.WaitAsync(_patience));
+        Assert.Equal(SendResult.NotConnected, await waiting.WaitAsync(_timeLimit));
     }
 
     /// <summary>The connection of the peer lets the node hope for an answer, so it isn't reported as unreachable again.</summary>
@@ -32,7 +32,7 @@ public sealed class WaitingSendSpec : IAsyncLifetime
         await using var peer = Node.Start("peer", $"public-port = {relay.Address.Port}, path = udp");
         var waiting = FillAndSend(relay.Address);
         await peer.Udp.ConnectAsync(_node.Address);
-        Assert.Equal(SendResult.NotConnected, await waiting.WaitAsync(_patience));
+        Assert.Equal(SendResult.NotConnected, await waiting.WaitAsync(_timeLimit));
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class WaitingSendSpec : IAsyncLifetime
         var waiting = FillAndSend(relay.Address);
         _node.Udp.Core.Refused.IsBlocked = (_, _) => true;
         relay.Node = peer.EndPoint;
-        Assert.Equal(SendResult.NotConnected, await waiting.WaitAsync(_patience));
+        Assert.Equal(SendResult.NotConnected, await waiting.WaitAsync(_timeLimit));
     }
 
     [Theory]
@@ -55,7 +55,7 @@ public sealed class WaitingSendSpec : IAsyncLifetime
         using var mute = new MuteSocket();
         var waiting = FillAndSend(mute.Address);
         var end = isNode ? _node.System.Terminate() : _node.Udp.DisconnectAsync(mute.Address);
-        Assert.Equal(SendResult.Closed, await waiting.WaitAsync(_patience));
+        Assert.Equal(SendResult.Closed, await waiting.WaitAsync(_timeLimit));
         await end;
     }
 
@@ -64,10 +64,10 @@ public sealed class WaitingSendSpec : IAsyncLifetime
     {
         using var mute = new MuteSocket();
         var waiting = FillAndSend(mute.Address);
-        var flushed = _node.Udp.FlushAsync(mute.Address, _patience);
+        var flushed = _node.Udp.FlushAsync(mute.Address, _timeLimit);
         var link = _node.Udp.Core.Outbound.Find(mute.Address)!;
         link.Post(_ => throw new ProtocolInvariantException("the spec says so"));
-        Assert.Equal(SendResult.Accepted, await waiting.WaitAsync(_patience));
+        Assert.Equal(SendResult.Accepted, await waiting.WaitAsync(_timeLimit));
         Assert.False(await flushed);
     }
 
@@ -78,10 +78,10 @@ public sealed class WaitingSendSpec : IAsyncLifetime
         using var relay = new UdpRelay();
         await using var peer = Node.Start("peer", "maximum-message-size = 4 KiB, control-maximum-message-size = 4 KiB");
         using var release = new ManualResetEventSlim();
-        peer.Udp.Register("inbox", (in _) => release.Wait(_patience));
+        peer.Udp.Register("inbox", (in _) => release.Wait(_timeLimit));
         var waiting = FillAndSend(relay.Address, length: 100);
         relay.Node = peer.EndPoint;
-        Assert.Equal(SendResult.TooLarge, await waiting.WaitAsync(_patience));
+        Assert.Equal(SendResult.TooLarge, await waiting.WaitAsync(_timeLimit));
         release.Set();
     }
 
@@ -93,7 +93,7 @@ public sealed class WaitingSendSpec : IAsyncLifetime
         await _node.Udp.ConnectAsync(peer.Address);
         var channel = _node.Udp.Open(peer.Address, ChannelKind.Unreliable, "nobody");
         for (var i = 0; i < 20_000; i++)
-            Assert.Equal(SendResult.Accepted, await channel.SendAsync(new byte[1_000]).AsTask().WaitAsync(_patience));
+            Assert.Equal(SendResult.Accepted, await channel.SendAsync(new byte[1_000]).AsTask().WaitAsync(_timeLimit));
     }
 
     /// <summary>Fills the queue, and sends a message that waits.</summary>

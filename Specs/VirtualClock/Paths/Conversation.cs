@@ -56,7 +56,7 @@ internal sealed class Conversation : IAsyncDisposable
     public long DeliveredBytes { get; private set; }
 
     /// <summary>What all processes of both nodes have sent in batch frames over TCP.</summary>
-    public long BytesInTrains => _systems.Sum(TcpPath.BytesInTrains);
+    public long BytesInBatches => _systems.Sum(TcpPath.BytesInBatches);
 
     /// <summary>When each request was sent.</summary>
     public IReadOnlyList<TimeSpan> SentAt => _sentAt;

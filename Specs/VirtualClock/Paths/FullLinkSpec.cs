@@ -24,11 +24,11 @@ public sealed class FullLinkSpec
 
         await talk.Send(size: 50_000, count: rate * 70 / 50_000);
         await talk.Network.Advance(TimeSpan.FromSeconds(30));
-        var before = (talk.BytesInTrains, talk.DeliveredBytes);
+        var before = (talk.BytesInBatches, talk.DeliveredBytes);
         await talk.Network.Advance(TimeSpan.FromSeconds(30));
 
         var story = $"{rate} B/s, a queue of {queue} B, a loss of {loss}, and {rtt.TotalMilliseconds} ms.";
-        var share = (double)(talk.BytesInTrains - before.BytesInTrains) / (talk.DeliveredBytes - before.DeliveredBytes);
+        var share = (double)(talk.BytesInBatches - before.BytesInBatches) / (talk.DeliveredBytes - before.DeliveredBytes);
         Assert.True(share < 0.25, $"TCP has carried {share:P0}. {story}");
         var lines = talk.Log.Select(entry => $"{entry.Line.Message}");
         var choice = lines.FirstOrDefault(line => line.StartsWith("Long transfers", StringComparison.Ordinal));

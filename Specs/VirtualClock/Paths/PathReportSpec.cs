@@ -17,16 +17,16 @@ public sealed class PathReportSpec : NetworkSpec
 
     [Fact]
     [Trait("Category", "Slow")]
-    public async Task The_health_check_names_a_relapse_until_UDP_delivers_again()
+    public async Task The_health_check_names_a_repeated_failure_until_UDP_delivers_again()
     {
         await Connect();
         Network.DropUdp(UdpFault.FlowsAfterDatagrams(8).Drops);
 
         await Talk(seconds: 25);
 
-        var relapsed = await Health();
-        Assert.Equal(HealthStatus.Degraded, relapsed.Status);
-        Assert.Matches("UDP to .*b:9000 answers probes, but has repeatedly stopped delivering", relapsed.Description);
+        var failedAgain = await Health();
+        Assert.Equal(HealthStatus.Degraded, failedAgain.Status);
+        Assert.Matches("UDP to .*b:9000 answers probes, but has repeatedly stopped delivering", failedAgain.Description);
         Network.DropUdp(null);
         await Network.Until(() => Status?.Path == RemotePath.Udp, S(300));
         var healed = await Health();

@@ -232,7 +232,7 @@ internal sealed partial class RandomTalk
 
         // While Akka opens a connection, datagrams still travel as its messages.
         var overTcp = _talk.DeliveredBytes - _bytesOverUdp;
-        Require(_talk.BytesInTrains >= overTcp / 2, $"Trains have carried {_talk.BytesInTrains} of {overTcp} bytes over TCP.");
+        Require(_talk.BytesInBatches >= overTcp / 2, $"Batches have carried {_talk.BytesInBatches} of {overTcp} bytes over TCP.");
         if (_rotates)
             Array.ForEach(_nodes, RequireNewSecret);
     }

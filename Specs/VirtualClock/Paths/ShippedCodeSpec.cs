@@ -18,7 +18,7 @@ public sealed class ShippedCodeSpec
     [InlineData("", false, true)]
     [InlineData("", true, true)]
     [InlineData(TunedDotNetty, false, false)]
-    public async Task Trains_carry_the_datagrams_over_TCP(string settings, bool usesTls, bool replacesDotNetty)
+    public async Task Batches_carry_the_datagrams_over_TCP(string settings, bool usesTls, bool replacesDotNetty)
     {
         await using var talk = new Conversation(Seed, _rtt, usesTls, settings);
         talk.Network.BlockUdp("b");
@@ -29,7 +29,7 @@ public sealed class ShippedCodeSpec
         foreach (var node in talk.Network.Nodes)
         {
             Assert.Equal(replacesDotNetty, TcpPath.IsOwn(node.System));
-            Assert.InRange(TcpPath.BytesInTrains(node.System), 500_000, 600_000);
+            Assert.InRange(TcpPath.BytesInBatches(node.System), 500_000, 600_000);
         }
         Assert.Empty(talk.Network.Warnings);
     }
@@ -40,7 +40,7 @@ public sealed class ShippedCodeSpec
     [InlineData("", false, false)]
     [InlineData(TunedDotNetty, true, false)]
     [InlineData(TunedDotNetty, false, true)]
-    public async Task A_node_only_reads_trains_while_their_threads_run(string settings, bool isPaused, bool reads)
+    public async Task A_node_only_reads_batches_while_their_threads_run(string settings, bool isPaused, bool reads)
     {
         await using var talk = new Conversation(Seed, _rtt, settings: OverTcp + settings);
         var counters = talk.Network["b"].Udp.Counters;

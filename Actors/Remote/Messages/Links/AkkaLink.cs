@@ -5,8 +5,8 @@ using ActorUdp.Protocol;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Akka's part of a link. It lets the waiting messages of its peers follow the route, and publishes their snapshots. When the link
-/// ends, each peer is retired, or moves to a new link. Owned by the link's sender.
+/// Akka's part of a link. It lets the waiting messages of its peers follow the route, and publishes their snapshots. When the
+/// link ends, each peer is retired, or moves to a new link. Owned by the link's sender.
 /// </summary>
 internal sealed class AkkaLink(
     OutboundLink link, LinkFlows flows, RemoteRefs refs, RemotePeers peers, TurnEncoder encoder, DepartedNodes departed,
@@ -28,8 +28,8 @@ internal sealed class AkkaLink(
 
     /// <summary>
     /// The peers that may be asked through Akka's own remoting whether their node has ActorUdp. If a system at this address is
-    /// connected to Akka, peers with another system name are left out. Akka would open a second connection for their question, and
-    /// that system would then stop reading its first one.
+    /// connected to Akka, peers with another system name are left out. Akka would open a second connection for their question,
+    /// and that system would then stop reading its first one.
     /// </summary>
     public IEnumerable<RemotePeer> Candidates => Peers.Except(_dialer.Others);
 
@@ -68,7 +68,7 @@ internal sealed class AkkaLink(
 
     public bool MayBeClient => flows.MayBeClient;
 
-    public bool MayBePlain => Link.Connection.RemoteUid == 0 && Array.Exists(Peers, passive.Reaches);
+    public bool MayUseAkkaRemote => Link.Connection.RemoteUid == 0 && Array.Exists(Peers, passive.Reaches);
 
     public long NextTimeout => Math.Min(flows.NextTimeout, _closedPort.NextTimeout);
 
@@ -78,7 +78,9 @@ internal sealed class AkkaLink(
     /// <summary>Whether messages for the node aren't confirmed yet.</summary>
     public bool IsAwaited => Array.Exists(Peers, peer => peer.HasWaiting) || !Link.Connection.IsDrained;
 
-    /// <summary>Whether the cluster has removed the node, and no other process has connected from its address since then.</summary>
+    /// <summary>
+    /// Whether the cluster has removed the node, and no other process has connected from its address since then.
+    /// </summary>
     public bool IsRemovedMember => Array.Exists(Peers, peer => peer.Snapshot.Removed is { IsKnown: true } removed
         && (_local.Inbound.DialersAt(Link.Peer) is not [var latest, ..] || AkkaUid.In(latest.Connection.Peer.Uid) == removed));
 
@@ -94,12 +96,12 @@ internal sealed class AkkaLink(
         peer.OverflowQueue.TryPost(now => input(Of(peer.Snapshot.Link!), now));
 
     /// <summary>
-    /// The cluster has removed the node. If it is still running, it gets messages until it ends: singletons hand over their state.
-    /// Otherwise, nobody waits for it any more.
+    /// The cluster has removed the node. If it is still running, it gets messages until it ends: singletons hand over their
+    /// state. Otherwise, nobody waits for it any more.
     /// </summary>
     public void OnMemberRemoved(RemotePeer peer, AkkaUid uid)
     {
-        if ((Uid.IsKnown && Uid != uid) || Link.Route.State == RouteState.Plain)
+        if ((Uid.IsKnown && Uid != uid) || Link.Route.State == RouteState.AkkaRemote)
             return;
         peer.Snapshot = peer.Snapshot with { Removed = uid };
         if (Link.Route is { IsConnected: true, Responds: false } && IsRemovedMember)
@@ -121,11 +123,13 @@ internal sealed class AkkaLink(
     }
 
     /// <summary>The node sends messages over this transport, so it has ActorUdp.</summary>
-    /// <remarks>Messages that still travel through Akka's own remoting must arrive first. The answer to a question follows them.</remarks>
+    /// <remarks>
+    /// Messages that still travel through Akka's own remoting must arrive first. The answer to a question follows them.
+    /// </remarks>
     public void OnInbound(MonotonicNanos now)
     {
         Link.Route.OnPeerDialed(now);
-        LeavePlain();
+        LeaveAkkaRemote();
     }
 
     /// <summary>A system has connected to Akka's own remoting.</summary>
@@ -143,8 +147,8 @@ internal sealed class AkkaLink(
         if (system.Equals(_dialer.System))
             _dialer = (null, []);
         if (system.Equals(_plain))
-            Link.Route.Fire(RouteInput.PlainEnded, now);
-        LeavePlain();
+            Link.Route.Fire(RouteInput.AkkaRemoteEnded, now);
+        LeaveAkkaRemote();
 
         // If it has carried the datagrams, its process may have ended. New messages wait until it is known who answers.
         var hasCarried = Link is { UsesTcp: true, Peer.IsUnadvertised: false, SecondPath.Flow: null };
@@ -158,10 +162,10 @@ internal sealed class AkkaLink(
     public void OnLookup(IActorRef caller, Address node, MonotonicNanos now) => dials.OnLookup(caller, node, now);
 
     /// <summary>A connection over TCP that began at some time has failed.</summary>
-    public void OnTcpFailed(MonotonicNanos began) => Array.ForEach(Peers, peer => peer.AbsenceTimes.OnTcp = began.Value);
+    public void OnTcpFailed(MonotonicNanos began) => Array.ForEach(Peers, peer => peer.NoProcessTimes.OnTcp = began.Value);
 
     /// <summary>At some time, Akka's own remoting would have dropped a message to the node.</summary>
-    public void OnGated(MonotonicNanos at) => Array.ForEach(Peers, peer => peer.AbsenceTimes.Gated = at.Value);
+    public void OnGated(MonotonicNanos at) => Array.ForEach(Peers, peer => peer.NoProcessTimes.Gated = at.Value);
 
     /// <summary>Makes dead letters of the waiting messages of all peers.</summary>
     public void GiveUp(Rejection why) => Array.ForEach(Peers, peer => GiveUp(peer, why, includesSystem: true));
@@ -231,7 +235,7 @@ internal sealed class AkkaLink(
             case ConnectionEventKind.Connected:
                 ForgetRemoval();
                 departed.Remove(Link.Peer);
-                departed.Farewells.Remove(Link.Peer);
+                departed.AnnouncedShutdowns.Remove(Link.Peer);
                 QuarantineIfIncomplete();
                 break;
             case ConnectionEventKind.TlsFailed:
@@ -281,7 +285,8 @@ internal sealed class AkkaLink(
         ties.Release();
         foreach (var peer in Peers)
         {
-            peer.Snapshot = peer.Snapshot with { State = RouteState.Asked, Terms = ConnectionTerms.None, EndPoint = null };
+            peer.Snapshot =
+                peer.Snapshot with { State = RouteState.Asked, Parameters = ConnectionParameters.None, EndPoint = null };
             peer.OverflowQueue.HasSentSystemMessage = false;
             if (why is { } final)
             {
@@ -307,7 +312,7 @@ internal sealed class AkkaLink(
         var hasNoConnection = Link.Connection.State is OutboundState.BackingOff or OutboundState.Idle;
         if (Link.Route.Responds)
             ties.OnAnswer(Peers, now);
-        else if (allRefusedAt is not null || Link.Events.HasShutDown || Link.Route.State == RouteState.Plain)
+        else if (allRefusedAt is not null || Link.Events.HasShutDown || Link.Route.State == RouteState.AkkaRemote)
             ties.OnEnded(Link.Events.HasShutDown);
         else if (hasNoConnection || IsRemovedMember || IsSilentAndClosed())
             ties.Release();
@@ -315,7 +320,8 @@ internal sealed class AkkaLink(
     }
 
     // Messages still wait for UDP, which may work again. But the process has last needed TCP, and its port is closed.
-    private MonotonicNanos? OnlyPathRefusedAt() => Link.Dialing.NeedsTcp && !Link.Route.Responds ? Link.SecondPath.RefusedAt : null;
+    private MonotonicNanos? OnlyPathRefusedAt() =>
+        Link.Dialing.NeedsTcp && !Link.Route.Responds ? Link.SecondPath.RefusedAt : null;
 
     // A firewall that drops UDP also hides that the port is closed. So a dial has failed if UDP is silent, and TCP refuses.
     private MonotonicNanos? RefusedInSilenceAt() =>
@@ -348,8 +354,8 @@ internal sealed class AkkaLink(
         var queue = peer.OverflowQueue;
 
         // Akka's own remoting must not call a serializer that is still busy with an earlier message for this node.
-        var isPostponed = Link.Route.State == RouteState.Plain && peer.HasWaiting && peer.Turn.Postpones(peer);
-        if (Link.Route.State == RouteState.Plain)
+        var isPostponed = Link.Route.State == RouteState.AkkaRemote && peer.HasWaiting && peer.Turn.Postpones(peer);
+        if (Link.Route.State == RouteState.AkkaRemote)
             queue.RestoreObjects();
         if (!isPostponed && queue.Move(Link.Route.State))
             return true;
@@ -361,7 +367,7 @@ internal sealed class AkkaLink(
         else if (work.HasFlag(RouteWork.GiveUp) && peer.HasWaiting)
         {
             // The route doesn't know how long a system message has waited, because its time begins again with later messages.
-            var isOverdue = queue.HasSystemMessageSince(now.Value - _local.Patience.System);
+            var isOverdue = queue.HasSystemMessageSince(now.Value - _local.Timeouts.System);
             var includesSystem = isOverdue || work.HasFlag(RouteWork.GiveUpSystem);
 
             // A refusal says nothing about later messages. They wait for the result of the next dial.
@@ -390,7 +396,7 @@ internal sealed class AkkaLink(
     {
         // The first dial gets its time.
         var queue = peer.OverflowQueue;
-        var isSilent = Link.Route.State != RouteState.Plain && !peer.Snapshot.IsFirstDial && Link.Connection.IsOverdue(now);
+        var isSilent = Link.Route.State != RouteState.AkkaRemote && !peer.Snapshot.IsFirstDial && Link.Connection.IsOverdue(now);
         queue.Limits.IsSilent = isSilent;
         queue.Limits.NoteConfirmed(Link.Connection);
         if (!isSilent || peers.Memory.Missing == 0)
@@ -429,17 +435,22 @@ internal sealed class AkkaLink(
     {
         var known = peer.Snapshot;
         var state = Link.Route.State;
-        var terms = Link.Connection.Terms;
-        if (known.State == state && ReferenceEquals(known.Terms, terms) && ReferenceEquals(known.EndPoint, Link.Socket.EndPoint))
+        var parameters = Link.Connection.Parameters;
+        if (known.State == state && ReferenceEquals(known.Parameters, parameters)
+            && ReferenceEquals(known.EndPoint, Link.Socket.EndPoint))
+        {
             return;
-        var isOther = terms.Uid != 0 && terms.Uid != known.Incarnation?.Uid;
+        }
+        var isOther = parameters.Uid != 0 && parameters.Uid != known.Incarnation?.Uid;
         peer.Snapshot = known with
         {
             State = state,
-            IsLeftToAkka = state == RouteState.Plain || (known.IsLeftToAkka && !state.IsConnected()),
-            Terms = terms,
+            IsLeftToAkka = state == RouteState.AkkaRemote || (known.IsLeftToAkka && !state.IsConnected()),
+            Parameters = parameters,
             EndPoint = Link.Socket.EndPoint,
-            Incarnation = isOther ? new Incarnation(peer, terms.Uid, terms.Features) { Lifetime = lifetimes.OfNewProcess(peer, Link) } : known.Incarnation,
+            Incarnation = isOther
+                ? new Incarnation(peer, parameters.Uid, parameters.Features) { Lifetime = lifetimes.OfNewProcess(peer, Link) }
+                : known.Incarnation,
         };
         if (state.Responds() && !known.IsConnected)
             reports.OnConnected(peer, usesUdp: !Link.Route.UsesSecondPath && !Link.UsesTcp);
@@ -472,14 +483,18 @@ internal sealed class AkkaLink(
     }
 
     private void RenewOutdated(RemotePeer peer) => peer.OverflowQueue.RenewOutdated(record =>
-        encoder.EncodeAgain(record.Message, record.Sender, record.Recipient, peer) with { Kind = record.Kind, Checkpoint = record.Checkpoint });
+        encoder.EncodeAgain(record.Message, record.Sender, record.Recipient, peer) with
+        {
+            Kind = record.Kind,
+            Checkpoint = record.Checkpoint,
+        });
 
-    private void OnVacant(MonotonicNanos at) => Array.ForEach(Peers, peer => peer.AbsenceTimes.OnAllPaths = at.Value);
+    private void OnVacant(MonotonicNanos at) => Array.ForEach(Peers, peer => peer.NoProcessTimes.OnAllPaths = at.Value);
 
     /// <summary>Stops messages to Akka's own remoting at once, if an input has ended that state.</summary>
-    private void LeavePlain()
+    private void LeaveAkkaRemote()
     {
-        foreach (var peer in Peers.Where(peer => peer.Snapshot.IsPlain))
+        foreach (var peer in Peers.Where(peer => peer.Snapshot.UsesAkkaRemote))
             Publish(peer);
     }
 

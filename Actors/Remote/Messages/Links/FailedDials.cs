@@ -48,7 +48,7 @@ internal sealed class FailedDials(OutboundLink link, LocalNode local, Associatio
     /// <param name="now">The current time.</param>
     public void OnTurn(RemotePeer[] peers, MonotonicNanos? refusedAt, bool givesUp, MonotonicNanos now)
     {
-        if (link.Route.Responds || link.Route.State == RouteState.Plain)
+        if (link.Route.Responds || link.Route.State == RouteState.AkkaRemote)
             _neededAt = Deadline.Never;
         var hasFailed = givesUp || refusedAt?.Value >= _neededAt;
         if (hasFailed && _neededAt != Deadline.Never)
@@ -62,7 +62,7 @@ internal sealed class FailedDials(OutboundLink link, LocalNode local, Associatio
     private void Publish(RemotePeer[] peers, MonotonicNanos now)
     {
         // Akka doesn't dial a node at once that has shut down.
-        if (_neededAt - departed.LeftAt(link.Peer) < local.Patience.Gate)
+        if (_neededAt - departed.LeftAt(link.Peer) < local.Timeouts.Gate)
         {
             _neededAt = Deadline.Never;
             return;
@@ -72,7 +72,7 @@ internal sealed class FailedDials(OutboundLink link, LocalNode local, Associatio
             if (peer.Process is not null || !peer.HasWaiting || !TryPublish(peer.Address))
                 continue;
             _neededAt = Deadline.Never;
-            _gatedUntil = now.Value + local.Patience.Gate;
+            _gatedUntil = now.Value + local.Timeouts.Gate;
         }
     }
 
@@ -91,7 +91,7 @@ internal sealed class FailedDials(OutboundLink link, LocalNode local, Associatio
     /// <summary>Whether the answer to a lookup comes from the node, from Akka's own remoting, or from the dead letters.</summary>
     private bool IsLeftToNode(MonotonicNanos since, MonotonicNanos now)
     {
-        if (link.Route.State == RouteState.Plain || link.Connection.Heard.At > since)
+        if (link.Route.State == RouteState.AkkaRemote || link.Connection.Heard.At > since)
             return true;
         return now.Value - since.Value > MonotonicNanos.ToNanos(local.Settings.GiveUpTimeout);
     }

@@ -21,7 +21,9 @@ internal enum Keeping : byte
     NoActor,
 }
 
-/// <summary>A received path or type. Owned by its lane; other threads may read serializer, manifest and reader, and deserialize.</summary>
+/// <summary>
+/// A received path or type. Owned by its lane; other threads may read serializer, manifest and reader, and deserialize.
+/// </summary>
 internal sealed class InboundPart
 {
     // The ID of Akka's serializer for byte arrays, which returns its input.
@@ -40,7 +42,7 @@ internal sealed class InboundPart
     private readonly InboundPart? _beside;
     private readonly string? _name;
 
-    // Where the UID of a child begins in that name. 0 unless it is a plain name with a UID.
+    // Where the UID of a child begins in that name. 0 unless it is an ordinary name with a UID.
     private readonly int _uid;
     private byte[]? _bytes;
 
@@ -53,7 +55,8 @@ internal sealed class InboundPart
     private Details? _details;
 
     public InboundPart(byte[] bytes) =>
-        (_bytes, IsBytes) = (bytes, bytes.Length >= sizeof(int) && BinaryPrimitives.ReadInt32LittleEndian(bytes) == ByteArraySerializer);
+        (_bytes, IsBytes) =
+            (bytes, bytes.Length >= sizeof(int) && BinaryPrimitives.ReadInt32LittleEndian(bytes) == ByteArraySerializer);
 
     private InboundPart(InboundPart beside, string name, int uid = 0) => (_beside, _name, _uid) = (beside, name, uid);
 
@@ -106,7 +109,7 @@ internal sealed class InboundPart
 
     private IInternalActorRef? Remembered => _weakActor is not null && _weakActor.TryGetTarget(out var actor) ? actor : _actor;
 
-    /// <summary>Whether this is a plain name with a UID.</summary>
+    /// <summary>Whether this is an ordinary name with a UID.</summary>
     private static bool IsChildName(ReadOnlySpan<byte> name) =>
         name is [.., >= (byte)'0' and <= (byte)'9'] and { Length: <= MaximumChildName }
         && name.IndexOfAnyExcept(_plain) is > 0 and var end
@@ -163,13 +166,15 @@ internal sealed class InboundPart
         if (!Ascii.IsValid(name) || IsCaller)
             return new([.. Container, .. name]);
 
-        // A child with a plain name is found without parsing a path.
+        // A child with an ordinary name is found without parsing a path.
         return new(this, Encoding.ASCII.GetString(name), IsChildName(name) ? name.IndexOf((byte)'#') + 1 : 0);
     }
 
     public bool IsChild(InboundPart beside, ReadOnlySpan<byte> name) => _beside == beside && Ascii.Equals(name, _name);
 
-    /// <summary>The actor with this path, if it is one that waits for the answer to an <c>Ask</c>, and is named beside another one.</summary>
+    /// <summary>
+    /// The actor with this path, if it is one that waits for the answer to an <c>Ask</c>, and is named beside another one.
+    /// </summary>
     public IInternalActorRef? Temporary(TemporaryActors temporary) =>
         _beside is not { IsCaller: true } ? null : (_beside.More.Parent ??= temporary.ParentOf(_beside.Bytes))?.Find(_name!);
 
@@ -259,7 +264,8 @@ internal sealed class InboundPart
 }
 
 /// <summary>
-/// How long a lane's messages of one type take to deserialize: an average in which old messages count less and less. Owned by a lane.
+/// How long a lane's messages of one type take to deserialize: an average in which old messages count less and less.
+/// Owned by a lane.
 /// </summary>
 internal struct DeserializationCost
 {
@@ -276,8 +282,8 @@ internal struct DeserializationCost
     public static long Slow { get; } = Microseconds(4);
 
     /// <summary>
-    /// The longest time that counts, in ticks of <see cref="Stopwatch"/>. A message may be slow only because the system paused its thread, or
-    /// because its type was new.
+    /// The longest time that counts, in ticks of <see cref="Stopwatch"/>. A message may be slow only because the system paused
+    /// its thread, or because its type was new.
     /// </summary>
     public static long Maximum { get; } = Microseconds(200);
 

@@ -25,11 +25,11 @@ internal readonly struct DirectLane(RemotePeer peer, int lane, Incarnation? read
     public bool TrySend(ReadOnlySpan<byte> payload, EnvelopePart type, EnvelopePart? sender, UdpActorRef recipient)
     {
         var known = peer.Snapshot;
-        if (reader is not null && reader.Uid != known.Terms.Uid)
+        if (reader is not null && reader.Uid != known.Parameters.Uid)
             return false;
 
         // Larger ones are compressed, or change their lane.
-        var limit = known.Terms.Allows(Features.Compression) ? PayloadCompressor.MinimumLength : SideLanes.LargeMessage;
+        var limit = known.Parameters.Allows(Features.Compression) ? PayloadCompressor.MinimumLength : SideLanes.LargeMessage;
         if (payload.Length >= limit || !WayChooser.MayUseConnection(peer, known, recipient, lane, payload.Length))
             return false;
         var content = new OutboundMessage { Lane = lane, Body = payload, IsOverhead = lane == LaneIds.Control };

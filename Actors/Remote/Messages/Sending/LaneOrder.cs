@@ -4,7 +4,9 @@ using Akka.Dispatch.SysMsg;
 
 namespace ActorUdp.Remote.Messages;
 
-/// <summary>Adds the records that keep the order of a message that concerns several lanes, and queues them all. Thread-safe.</summary>
+/// <summary>
+/// Adds the records that keep the order of a message that concerns several lanes, and queues them all. Thread-safe.
+/// </summary>
 internal sealed class LaneOrder(LocalNode local, PeerQueues next)
 {
     // Only peers that have got a large message have side lanes.
@@ -14,10 +16,10 @@ internal sealed class LaneOrder(LocalNode local, PeerQueues next)
     /// <summary>Whether a record must be passed to <see cref="Send"/>.</summary>
     /// <param name="record">The record.</param>
     /// <param name="sequence">Its shard or caller.</param>
-    /// <param name="isAside">The result of <see cref="IsAside"/>.</param>
-    public static bool Concerns(in OutboundWireRecord record, in Sequence sequence, bool isAside)
+    /// <param name="isOnSideLane">The result of <see cref="IsOnSideLane"/>.</param>
+    public static bool Concerns(in OutboundWireRecord record, in Sequence sequence, bool isOnSideLane)
     {
-        if (isAside || ConcernsAllLanes(record))
+        if (isOnSideLane || ConcernsAllLanes(record))
             return true;
 
         // A large message would delay the other shards or callers of its lane.
@@ -25,7 +27,7 @@ internal sealed class LaneOrder(LocalNode local, PeerQueues next)
     }
 
     /// <summary>Whether even a small message of a sequence must follow one on a side lane.</summary>
-    public bool IsAside(RemotePeer peer, in Sequence sequence)
+    public bool IsOnSideLane(RemotePeer peer, in Sequence sequence)
     {
         if (!_hasSides || sequence.IsNone)
             return false;
@@ -45,7 +47,8 @@ internal sealed class LaneOrder(LocalNode local, PeerQueues next)
         return sides.Send(record, sequence, lane);
     }
 
-    private static bool ConcernsAllLanes(in OutboundWireRecord record) => record.Message is DeathWatchNotification || record.Recipient.IsDaemon;
+    private static bool ConcernsAllLanes(in OutboundWireRecord record) =>
+        record.Message is DeathWatchNotification || record.Recipient.IsDaemon;
 
     /// <summary>The last message of an actor must not overtake the others, so it follows a marker on each lane.</summary>
     private Rejection? SendAfterMarkers(RemotePeer peer, in OutboundWireRecord record, int lane)

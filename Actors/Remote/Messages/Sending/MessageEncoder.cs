@@ -31,9 +31,9 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
     public bool AcceptsFormats => formats is not null;
 
     /// <summary>How long messages wait until a node that responds has said which formats it accepts.</summary>
-    public TimeSpan FormatPatience =>
+    public TimeSpan FormatTimeout =>
         TimeSpan.FromTicks(
-            Math.Min(local.Patience.Answer / TimeSpan.NanosecondsPerTick, local.Settings.GiveUpTimeout.Ticks));
+            Math.Min(local.Timeouts.Answer / TimeSpan.NanosecondsPerTick, local.Settings.GiveUpTimeout.Ticks));
 
     /// <summary>Encodes a waiting message again, for another process or connection.</summary>
     /// <returns>A record without a payload if the message has become a dead letter.</returns>
@@ -64,7 +64,8 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
                 var serializer = found ?? local.System.Serialization.FindSerializerFor(message);
                 if (direct is { } lane && serializer is AkkaJsonSerializer { IncludeManifest: false } json)
                 {
-                    using var text = Serialization.WithTransport(local.System, (json, message), static state => state.json.Write(state.message));
+                    using var text = Serialization.WithTransport(
+                        local.System, (json, message), static state => state.json.Write(state.message));
                     size = text.Bytes.Length;
                     if (TrySend(text.Bytes, TypePart.Of(json.Identifier, ""), sender, recipient, lane))
                         return EncodeResult.IntoLane;
@@ -128,8 +129,8 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
     /// <summary>Adds the compressed payload to a record if the node allows that, or may do so once it responds.</summary>
     public OutboundWireRecord Compress(RemotePeer peer, in OutboundWireRecord record, int lane)
     {
-        var terms = peer.Snapshot.Terms;
-        var isAllowed = terms.Epoch == 0 ? local.Compression != Compression.Off : terms.Allows(Features.Compression);
+        var parameters = peer.Snapshot.Parameters;
+        var isAllowed = parameters.Epoch == 0 ? local.Compression != Compression.Off : parameters.Allows(Features.Compression);
         if (!isAllowed || record.Choice is not null)
             return record;
         var compressors = _compressors.GetOrAdd(peer, static (_, lanes) => NewCompressors(lanes), local.Protocol.LaneCount);
@@ -158,7 +159,8 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
         return lane.TrySend(payload[..size], type, from, recipient);
     }
 
-    private static PayloadCompressor[] NewCompressors(int lanes) => [.. Enumerable.Range(0, lanes).Select(_ => new PayloadCompressor())];
+    private static PayloadCompressor[] NewCompressors(int lanes) =>
+        [.. Enumerable.Range(0, lanes).Select(_ => new PayloadCompressor())];
 
     private static byte[] ToBinary(Serializer serializer, object message)
     {
@@ -179,7 +181,8 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
         }
     }
 
-    private bool TrySend(ReadOnlySpan<byte> payload, EnvelopePart type, IActorRef? sender, UdpActorRef recipient, DirectLane lane) =>
+    private bool TrySend(
+        ReadOnlySpan<byte> payload, EnvelopePart type, IActorRef? sender, UdpActorRef recipient, DirectLane lane) =>
         payload.Length <= MaximumMessage && lane.TrySend(payload, type, SenderPathOf(sender, recipient), recipient);
 
     private SerializedMessage Serialize(object message, Serializer serializer)

@@ -107,19 +107,19 @@ internal sealed class MessageSender
             return;
 
         // 4. A node without ActorUdp gets the message through Akka's own remoting, which serializes it.
-        if (peer.Snapshot.IsPlain && TryPassToAkka(peer, outgoing, lane))
+        if (peer.Snapshot.UsesAkkaRemote && TryPassToAkka(peer, outgoing, lane))
             return;
 
         // 5. Encode. A small message that needs no more steps is written straight into the send queue.
-        var isAside = _lanes.IsAside(peer, sequence);
-        var direct = isAside ? null : DirectLane.For(peer, outgoing, lane);
+        var isOnSideLane = _lanes.IsOnSideLane(peer, sequence);
+        var direct = isOnSideLane ? null : DirectLane.For(peer, outgoing, lane);
         if (message is IBufferMessage protobuf && direct is { } open
             && _encoder.TrySendProtobuf(protobuf, serializer, sender, recipient, open, out var length))
         {
             Statistics?.OnSerialized(outgoing, length);
             return;
         }
-        EncodeAndQueue(peer, outgoing, lane, serializer, direct, isAside);
+        EncodeAndQueue(peer, outgoing, lane, serializer, direct, isOnSideLane);
     }
 
     /// <summary>Sends a message that has waited in step 3, on this thread.</summary>
@@ -130,12 +130,12 @@ internal sealed class MessageSender
 
         // Meanwhile, the peer may have retired, or a flow may have replaced it.
         var peer = _ways.PeerOf(recipient);
-        if (peer.Snapshot.IsPlain && TryPassToAkka(peer, outgoing, lane))
+        if (peer.Snapshot.UsesAkkaRemote && TryPassToAkka(peer, outgoing, lane))
             return;
         var record = _inTurn.Encode(message, sender, recipient, peer, out var size);
         Statistics?.OnSerialized(outgoing, size);
         if (record.Payload is not null)
-            Queue(peer, outgoing, ref record, lane, _lanes.IsAside(peer, sequence));
+            Queue(peer, outgoing, ref record, lane, _lanes.IsOnSideLane(peer, sequence));
         Serializers.OnQueued(peer);
     }
 
@@ -150,16 +150,16 @@ internal sealed class MessageSender
     // A method of its own, so that a message without a record needn't clear the stack for several of them.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void EncodeAndQueue(
-        RemotePeer peer, in Outgoing outgoing, int lane, Serializer? serializer, DirectLane? direct, bool isAside)
+        RemotePeer peer, in Outgoing outgoing, int lane, Serializer? serializer, DirectLane? direct, bool isOnSideLane)
     {
         var (message, sender, recipient, _) = outgoing;
         var result = _encoder.Encode(message, sender, recipient, peer, direct, serializer, out var record, out var size);
         Statistics?.OnSerialized(outgoing, size);
         if (result == EncodeResult.AsRecord)
-            Queue(peer, outgoing, ref record, lane, isAside);
+            Queue(peer, outgoing, ref record, lane, isOnSideLane);
     }
 
-    private void Queue(RemotePeer peer, in Outgoing outgoing, ref OutboundWireRecord record, int lane, bool isAside)
+    private void Queue(RemotePeer peer, in Outgoing outgoing, ref OutboundWireRecord record, int lane, bool isOnSideLane)
     {
         var (message, sender, recipient, sequence) = outgoing;
         if (record.Payload!.Length >= PayloadCompressor.MinimumLength)
@@ -167,7 +167,7 @@ internal sealed class MessageSender
 
         // 6. Keep the order between lanes, if the message concerns several.
         // 7. Queue it, on the connection if the way is free, and in the overflow queue otherwise.
-        var refusal = LaneOrder.Concerns(record, sequence, isAside)
+        var refusal = LaneOrder.Concerns(record, sequence, isOnSideLane)
             ? _lanes.Send(peer, record, sequence, lane)
             : _queues.Queue(peer, record, lane);
         if (refusal is { } why)

@@ -162,16 +162,16 @@ internal abstract class OutgoingQueues<TKey>(
     {
         lock (waiting.Lock)
         {
-            Follower? follower = null;
+            SharedEntry? entry = null;
             foreach (var (key, queue) in _queues)
             {
                 if (!includes(key))
                     continue;
-                (follower ??= new(message.Message)).Places++;
-                queue.Enqueue(message with { Message = follower });
+                (entry ??= new(message.Message)).Places++;
+                queue.Enqueue(message with { Message = entry });
             }
-            waiting.Count += follower is null ? 0 : 1;
-            return follower is not null;
+            waiting.Count += entry is null ? 0 : 1;
+            return entry is not null;
         }
     }
 
@@ -244,7 +244,7 @@ internal abstract class OutgoingQueues<TKey>(
     }
 
     /// <summary>A message with a place in several queues. It is sent from the queue that reaches it last.</summary>
-    private sealed class Follower(object message)
+    private sealed class SharedEntry(object message)
     {
         public object Message => message;
 
@@ -259,10 +259,10 @@ internal abstract class OutgoingQueues<TKey>(
         public bool TryTake(out Outgoing message)
         {
             message = Dequeue();
-            if (message.Message is not Follower follower)
+            if (message.Message is not SharedEntry entry)
                 return true;
-            message = message with { Message = follower.Message };
-            return --follower.Places == 0;
+            message = message with { Message = entry.Message };
+            return --entry.Places == 0;
         }
     }
 }

@@ -30,12 +30,15 @@ internal sealed class PeerQueues(LocalNode local, FlowChoice flows, AkkaCalls ak
     public bool TryPassToAkka(RemotePeer peer, in Outgoing outgoing, int lane)
     {
         var (message, sender, recipient, _) = outgoing;
-        lock (peer.PlainLock)
+        lock (peer.AkkaRemoteLock)
         {
             if (!WayChooser.MayUseAkka(peer, recipient, lane))
                 return false;
-            if (recipient.Asker is { } asker && !peer.AbsenceTimes.AdmitsPlain(asker, local.Clock.Now.Value, local.Patience.Gate))
+            if (recipient.Asker is { } asker
+                && !peer.NoProcessTimes.AdmitsOverAkkaRemote(asker, local.Clock.Now.Value, local.Timeouts.Gate))
+            {
                 return false;
+            }
             if (akka.TrySend(message, sender, recipient))
                 return true;
         }

@@ -32,7 +32,7 @@ internal sealed class RecipientOrder(LocalNode local, DeadLetterLog deadLetters,
 
     // Akka's own remoting serializes on another thread anyway.
     private static bool MayBeginQueue(RemotePeer peer, in Outgoing outgoing) =>
-        outgoing.Message is not ISystemMessage && !peer.Snapshot.IsPlain;
+        outgoing.Message is not ISystemMessage && !peer.Snapshot.UsesAkkaRemote;
 
     private RecipientQueues QueuesOf(SerializerTurn turn) =>
         _queues.TryGetValue(turn, out var queues)

@@ -15,7 +15,9 @@ internal enum ShardPlace
     PeerRetired,
 }
 
-/// <summary>Puts the messages of shards, and those that must follow them, into the <see cref="ShardQueues"/>. Thread-safe.</summary>
+/// <summary>
+/// Puts the messages of shards, and those that must follow them, into the <see cref="ShardQueues"/>. Thread-safe.
+/// </summary>
 /// <param name="local">This node.</param>
 /// <param name="deadLetters">Gets the messages that are given up.</param>
 /// <param name="next">Continues with a message when it is its turn.</param>
@@ -28,7 +30,7 @@ internal sealed class ShardOrder(LocalNode local, DeadLetterLog deadLetters, Mes
         var isEmpty = peer.Forwarded.IsEmpty;
 
         // Akka's own remoting serializes on another thread anyway.
-        if (outgoing.Sequence.IsShard && !(isEmpty && peer.Snapshot.IsPlain))
+        if (outgoing.Sequence.IsShard && !(isEmpty && peer.Snapshot.UsesAkkaRemote))
             return QueuesOf(peer).TryAdd(outgoing) ? ShardPlace.Queued : ShardPlace.PeerRetired;
         if (isEmpty || RegionBefore(outgoing) is not { } region)
             return ShardPlace.None;
@@ -43,5 +45,7 @@ internal sealed class ShardOrder(LocalNode local, DeadLetterLog deadLetters, Mes
         outgoing.Message is DeathWatchNotification ended ? ended.Actor.Path.ToStringWithoutAddress() : outgoing.Sequence.Region;
 
     private ShardQueues QueuesOf(RemotePeer peer) =>
-        _queues.TryGetValue(peer, out var queues) ? queues : _queues.GetOrAdd(peer, new ShardQueues(local, deadLetters, peer, next));
+        _queues.TryGetValue(peer, out var queues)
+            ? queues
+            : _queues.GetOrAdd(peer, new ShardQueues(local, deadLetters, peer, next));
 }

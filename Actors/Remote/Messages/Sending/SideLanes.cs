@@ -62,9 +62,9 @@ internal sealed class SideLanes(LocalNode local, RemotePeer peer, PeerQueues nex
             var isLarge = record.Payload.Length >= LargeMessage;
             if (!_moved.TryGetValue(sequence, out var side))
             {
-                if (!isLarge || Count == 0 || peer.Snapshot.Terms.Epoch == 0)
+                if (!isLarge || Count == 0 || peer.Snapshot.Parameters.Epoch == 0)
                     return next.Queue(peer, record, home);
-                side = MoveAside(sequence, home);
+                side = MoveToSideLane(sequence, home);
             }
             if (isLarge)
                 (side.LastLarge, side.WasIdle) = (++_largeMessages, false);
@@ -72,7 +72,7 @@ internal sealed class SideLanes(LocalNode local, RemotePeer peer, PeerQueues nex
         }
     }
 
-    private Side MoveAside(Sequence sequence, int home)
+    private Side MoveToSideLane(Sequence sequence, int home)
     {
         // Shards would wait for this message. Callers seldom get a second one.
         var side = Sides.MinBy(side => (LoadOf(side), side.HasShards, side.LastLarge))!;

@@ -28,8 +28,8 @@ internal sealed class WayChooser(RemotePeers peers, FlowChoice flows)
     public static bool MayUseAkka(RemotePeer peer, UdpActorRef recipient, int lane)
     {
         // An input publishes its snapshot before it stops to count as waiting, so the snapshot is read last.
-        var hasBacklog = peer.OverflowQueue.HasBacklog(RouteState.Plain, lane);
-        return WayRule.OfNew(peer.Snapshot.State, hasBacklog, recipient.Process?.Uid) == Way.Plain;
+        var hasBacklog = peer.OverflowQueue.HasBacklog(RouteState.AkkaRemote, lane);
+        return WayRule.OfNew(peer.Snapshot.State, hasBacklog, recipient.Process?.Uid) == Way.AkkaRemote;
     }
 
     /// <summary>The peer whose link carries the next message to an actor.</summary>
@@ -42,7 +42,8 @@ internal sealed class WayChooser(RemotePeers peers, FlowChoice flows)
     }
 
     private static Way WayOf(RemotePeer peer, PeerSnapshot known, UdpActorRef? recipient, int lane) =>
-        WayRule.OfNew(known.State, peer.OverflowQueue.HasBacklog(known.State, lane), recipient?.Process?.Uid, known.Terms.Uid);
+        WayRule.OfNew(
+            known.State, peer.OverflowQueue.HasBacklog(known.State, lane), recipient?.Process?.Uid, known.Parameters.Uid);
 
     private RemotePeer AtAddress(UdpActorRef recipient)
     {

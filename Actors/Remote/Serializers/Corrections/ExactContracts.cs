@@ -14,7 +14,7 @@ namespace ActorUdp.Remote.Serializers;
 /// <param name="reader">The reader that uses the copies.</param>
 internal sealed class ExactContracts(IContractResolver originals, ExactReader reader) : IContractResolver
 {
-    /// <summary>The member with the content of a <see cref="StandIn"/>.</summary>
+    /// <summary>The member with the content of a <see cref="Substitute"/>.</summary>
     public const string ContentName = "=";
 
     /// <summary>The member with the owners and names of the members that refer to an object from inside it.</summary>
@@ -35,7 +35,7 @@ internal sealed class ExactContracts(IContractResolver originals, ExactReader re
     public static bool IsNeededFor(JsonContract collection) =>
         HasUntypedItems(collection)
         || MayHaveInitialItems(collection)
-        || StandIns.CreatorOf(collection.UnderlyingType) is not null;
+        || Substitutes.CreatorOf(collection.UnderlyingType) is not null;
 
     public JsonContract ResolveContract(Type type) => type is MarkedType marked
         ? _marked.GetOrAdd((marked.UnderlyingSystemType, marked.Mark), CreateMarked)
@@ -50,9 +50,9 @@ internal sealed class ExactContracts(IContractResolver originals, ExactReader re
     {
         var type = collection.CreatedType;
         return collection.DefaultCreator is not null
-            && !PlainCode.IsOfDotNet(type)
+            && !TrivialCode.IsOfDotNet(type)
             && Items.AreChangeableIn(type)
-            && !PlainCode.Is(type.GetConstructor(ObjectShape.Own, []), type);
+            && !TrivialCode.Is(type.GetConstructor(ObjectShape.Own, []), type);
     }
 
     /// <summary>Copies a contract or a property, without the other contracts that Newtonsoft has remembered in it.</summary>
@@ -99,19 +99,19 @@ internal sealed class ExactContracts(IContractResolver originals, ExactReader re
     private JsonObjectContract CreateMarked((Type Type, char Mark) marked)
     {
         var original = originals.ResolveContract(marked.Type);
-        return marked.Mark == MarkedType.Early ? CreateEarly(original) : CreateStandIn(original);
+        return marked.Mark == MarkedType.Early ? CreateEarly(original) : CreateSubstitute(original);
     }
 
-    private static JsonObjectContract CreateStandIn(JsonContract original)
+    private static JsonObjectContract CreateSubstitute(JsonContract original)
     {
         var type = original.UnderlyingType;
-        var standIn = StandIns.Of(type)
-            ?? KeyedCollections.Of(original)?.StandIn
+        var substitute = Substitutes.Of(type)
+            ?? KeyedCollections.Of(original)?.Substitute
             ?? throw new JsonSerializationException($"A {type} can't be created from its content.");
         var contract = new JsonObjectContract(type);
-        contract.CreatorParameters.Add(NewProperty(type, ContentName, standIn.Content, setter: null));
+        contract.CreatorParameters.Add(NewProperty(type, ContentName, substitute.Content, setter: null));
         contract.OverrideCreator = arguments =>
-            standIn.Create(arguments[0] ?? throw new JsonSerializationException($"A {type} has no content."));
+            substitute.Create(arguments[0] ?? throw new JsonSerializationException($"A {type} has no content."));
         return contract;
     }
 
@@ -229,7 +229,7 @@ internal sealed class ExactContracts(IContractResolver originals, ExactReader re
 
     private void RestoreItems(JsonContract contract)
     {
-        if (contract is JsonArrayContract list && StandIns.CreatorOf(ObjectShape.TypeOf(contract)) is { } create)
+        if (contract is JsonArrayContract list && Substitutes.CreatorOf(ObjectShape.TypeOf(contract)) is { } create)
         {
             list.OverrideCreator = arguments => create((IEnumerable)arguments[0]!);
             list.HasParameterizedCreator = true;

@@ -50,7 +50,7 @@ internal sealed class ExactReader
         serializer.DefaultValueHandling &= ~DefaultValueHandling.Ignore;
         serializer.CheckAdditionalContent = true;
 
-        // The content of a stand-in, and the type of a value in it, need further levels.
+        // The content of a substitute, and the type of a value in it, need further levels.
         serializer.MaxDepth = (serializer.MaxDepth ?? _settings.MaxDepth) + 4;
         using var text = new Text(JsonCorrections.Decode(exact));
         var message = serializer.Deserialize(text, declared);

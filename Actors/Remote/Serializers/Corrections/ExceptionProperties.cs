@@ -55,7 +55,7 @@ internal static class ExceptionProperties
     private static bool IsLeftOut(PropertyInfo property, Type type)
     {
         var isIgnored = property.IsDefined(typeof(JsonIgnoreAttribute)) || property.IsDefined(typeof(IgnoreDataMemberAttribute));
-        if (isIgnored || property.GetMethod is not { IsPublic: true } || PlainCode.IsOfDotNet(property.DeclaringType!))
+        if (isIgnored || property.GetMethod is not { IsPublic: true } || TrivialCode.IsOfDotNet(property.DeclaringType!))
             return false;
 
         // A class that overrides this method has chosen what it writes.

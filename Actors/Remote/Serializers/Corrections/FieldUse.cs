@@ -126,7 +126,7 @@ internal static class FieldUse
     };
 
     private static bool IsView(Step step) =>
-        step.Target is MethodInfo method && PlainCode.IsOfDotNet(method.DeclaringType!) && _views.Contains(method.Name);
+        step.Target is MethodInfo method && TrivialCode.IsOfDotNet(method.DeclaringType!) && _views.Contains(method.Name);
 
     /// <summary>The instructions of a method.</summary>
     public static IEnumerable<Step> StepsOf(MethodBase method)
@@ -207,7 +207,7 @@ internal static class FieldUse
 
         private bool CallMayStore(MethodBase called, bool exceptArguments)
         {
-            if (called.DeclaringType is not { } owner || PlainCode.IsOfDotNet(owner))
+            if (called.DeclaringType is not { } owner || TrivialCode.IsOfDotNet(owner))
                 return false;
             if (owner.IsAssignableFrom(type) && !called.IsStatic)
                 return (called.IsVirtual && !called.IsFinal) || MayStore(called, exceptArguments);

@@ -26,7 +26,7 @@ internal sealed record HiddenConstructor(Type Type, ConstructorInfo? Constructor
     public static HiddenConstructor? Of(Type type, MemberShape[] members)
     {
         var isOwn = IsOfApplication(type);
-        var holdsResource = type.IsAssignableTo(typeof(IDisposable)) || PlainCode.HasFinalizer(type);
+        var holdsResource = type.IsAssignableTo(typeof(IDisposable)) || TrivialCode.HasFinalizer(type);
         if (holdsResource && !isOwn)
             return null;
         HiddenConstructor[] candidates = [.. type.GetConstructors(ObjectShape.Own)
@@ -82,7 +82,7 @@ internal sealed record HiddenConstructor(Type Type, ConstructorInfo? Constructor
         return fields.All(field => members.Any(member => member.IsIn(field))) && HasOnlyMembers(type.BaseType, members);
     }
 
-    private static bool IsOfApplication(Type type) => !PlainCode.IsOfDotNet(type) && !ActorInternals.IsOfAkka(type);
+    private static bool IsOfApplication(Type type) => !TrivialCode.IsOfDotNet(type) && !ActorInternals.IsOfAkka(type);
 
     private bool BelongsTo(Type? named)
     {

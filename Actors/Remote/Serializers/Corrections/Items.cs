@@ -11,7 +11,7 @@ internal abstract class Items
     /// <summary>Whether a declared type lets callers add items.</summary>
     public static bool AreChangeableIn(Type type) => type is { IsArray: false, IsValueType: false }
         && Of(type) is not null
-        && !(PlainCode.IsOfDotNet(type) && type.Namespace is "System.Collections.Immutable" or "System.Collections.Frozen");
+        && !(TrivialCode.IsOfDotNet(type) && type.Namespace is "System.Collections.Immutable" or "System.Collections.Frozen");
 
     /// <summary>Gives a collection the items of another one. Returns false if it doesn't take them all.</summary>
     public static bool TryFill(object target, IEnumerable items) => Of(target.GetType())?.Fill(target, items) == true;
@@ -20,7 +20,7 @@ internal abstract class Items
     public static object? Like(object? collection)
     {
         var type = collection?.GetType();
-        if (type is null || !AreChangeableIn(type) || !PlainCode.IsOfDotNet(type))
+        if (type is null || !AreChangeableIn(type) || !TrivialCode.IsOfDotNet(type))
             return null;
         if (type.GetProperty(nameof(HashSet<>.Comparer)) is { } comparer)
             return type.GetConstructor([comparer.PropertyType])?.Invoke([comparer.GetValue(collection)]);
@@ -30,7 +30,7 @@ internal abstract class Items
     /// <summary>Returns a collection of a type with some items; null: unknown how.</summary>
     public static object? New(Type type, IEnumerable items)
     {
-        if (StandIns.CreatorOf(type) is { } create)
+        if (Substitutes.CreatorOf(type) is { } create)
             return create(items);
         if (AreChangeableIn(type))
             return type.GetConstructor([])?.Invoke([]) is { } collection && TryFill(collection, items) ? collection : null;

@@ -15,7 +15,7 @@ internal static class KeyComparers
     /// <summary>The comparer of one of .NET's collections; null: it has none. A subclass chooses its own.</summary>
     public static PropertyInfo? PropertyOf(Type collection) => _properties.GetOrAdd(collection, static type =>
     {
-        if (!PlainCode.IsOfDotNet(type) || !type.IsGenericType)
+        if (!TrivialCode.IsOfDotNet(type) || !type.IsGenericType)
             return null;
         return type.GetProperty("Comparer") ?? type.GetProperty("KeyComparer");
     });

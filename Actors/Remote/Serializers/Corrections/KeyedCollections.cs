@@ -8,13 +8,13 @@ using Newtonsoft.Json.Serialization;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// The stand-ins for sets and dictionaries whose keys Akka's reader can't read, or would merge or sort anew. Thread-safe.
+/// The substitutes for sets and dictionaries whose keys Akka's reader can't read, or would merge or sort anew. Thread-safe.
 /// </summary>
 internal abstract class KeyedCollections
 {
     private static readonly ConcurrentDictionary<Type, KeyedCollections?> _types = new();
 
-    public abstract StandIn StandIn { get; }
+    public abstract Substitute Substitute { get; }
 
     /// <summary>Returns null for other contracts.</summary>
     public static KeyedCollections? Of(JsonContract contract) => _types.GetOrAdd(contract.UnderlyingType, Create, contract);
@@ -84,7 +84,7 @@ internal abstract class KeyedCollections
 
     private sealed class Sets<T>(Type type) : Keyed<T>(type)
     {
-        public override StandIn StandIn => new(typeof(T[]), KeysOf, content => Create((T[])content));
+        public override Substitute Substitute => new(typeof(T[]), KeysOf, content => Create((T[])content));
 
         protected override T[] KeysOf(object collection) => [.. (IEnumerable<T>)collection];
 
@@ -101,7 +101,7 @@ internal abstract class KeyedCollections
     private sealed class Dictionaries<TKey, T>(Type type) : Keyed<TKey>(type)
         where TKey : notnull
     {
-        public override StandIn StandIn => new(typeof((TKey[], T[])), collection => Take(collection), Create);
+        public override Substitute Substitute => new(typeof((TKey[], T[])), collection => Take(collection), Create);
 
         protected override TKey[] KeysOf(object collection) => Take(collection).Keys;
 

@@ -121,9 +121,9 @@ internal sealed class LossFinder
         char? mark = converter switch
         {
             null when contract is JsonStringContract || value is Uri => TypedValue.Converted,
-            null when isSimple && value is not Enum && !PlainCode.IsOfDotNet(value.GetType()) => TypedValue.Converted,
-            null when isSimple && (declared != typeof(object) || !TypedValue.IsNeedless(value)) => TypedValue.Plain,
-            KeyValuePairConverter => TypedValue.Plain,
+            null when isSimple && value is not Enum && !TrivialCode.IsOfDotNet(value.GetType()) => TypedValue.Converted,
+            null when isSimple && (declared != typeof(object) || !TypedValue.IsNeedless(value)) => TypedValue.Unconverted,
+            KeyValuePairConverter => TypedValue.Unconverted,
             { CanRead: true, CanWrite: true } => TypedValue.Converted,
             { CanWrite: false } when isSimple => TypedValue.Converted,
             _ => null,
@@ -134,31 +134,58 @@ internal sealed class LossFinder
     private void CheckContent(JsonElement json, object value, JsonContract contract, JsonConverter? converter, Place place)
     {
         if (converter is KeyValuePairConverter)
+        {
             CheckPair(json, value, place);
+        }
         else if (converter is not null || contract.OnSerializingCallbacks.Count > 0)
+        {
             CheckConverted(json);
+        }
         else if (value is ISurrogated surrogated)
+        {
             CheckSurrogate(json, surrogated, place);
+        }
         else if (contract is JsonPrimitiveContract or JsonStringContract)
+        {
             SimpleLosses.CheckSimple(_text, json, value, place.Declared);
+        }
         else if (value is JToken token)
+        {
             SimpleLosses.CheckToken(_text, json, token, keepsMarks: token is JObject && place.Declared == typeof(object));
+        }
         else if (!IsReadAsSent(json, value, place.Declared))
+        {
             CheckConverted(json);
-        else if (StandIns.Of(contract.UnderlyingType) is { } standIn)
-            UseStandIn(json, value, contract.UnderlyingType, standIn, place);
+        }
+        else if (Substitutes.Of(contract.UnderlyingType) is { } substitute)
+        {
+            UseSubstitute(json, value, contract.UnderlyingType, substitute, place);
+        }
         else if (NeedsKeys(value, contract, place) && KeyedCollections.Of(contract) is { } keyed)
-            UseStandIn(json, value, OrdinaryCollections.For(contract, place.Declared) ?? value.GetType(), keyed.StandIn, place);
+        {
+            UseSubstitute(
+                json, value, OrdinaryCollections.For(contract, place.Declared) ?? value.GetType(), keyed.Substitute, place);
+        }
         else if (contract is JsonObjectContract members && json.ValueKind == JsonValueKind.Object)
+        {
             CheckObject(json, value, members, isConverted: false);
+        }
         else if (contract is JsonArrayContract list)
+        {
             CheckList(json, value, list, place);
+        }
         else if (contract is JsonDictionaryContract dictionary && json.ValueKind == JsonValueKind.Object)
+        {
             CheckDictionary(json, value, dictionary, place);
+        }
         else if (contract is JsonISerializableContract && value is Exception or StringBuilder)
+        {
             CheckSerializable(json, value, place);
+        }
         else
+        {
             CheckConverted(json);
+        }
     }
 
     // Without the names of types, the application has chosen to get the declared ones.
@@ -182,8 +209,8 @@ internal sealed class LossFinder
         var value = JsonHeads.Of(json, "$type"u8) is null ? null : _numbers?.Find(JsonHeads.Of(json, "$id"u8)?.ToString());
         if (value is not null && _rules.ContractOf(value.GetType()) is JsonObjectContract contract)
         {
-            if (StandIns.Of(contract.UnderlyingType) is { } standIn)
-                UseStandIn(json, value, contract.UnderlyingType, standIn, new(typeof(object)));
+            if (Substitutes.Of(contract.UnderlyingType) is { } substitute)
+                UseSubstitute(json, value, contract.UnderlyingType, substitute, new(typeof(object)));
             else
                 CheckObject(json, value, contract, isConverted: true);
             return;
@@ -198,7 +225,7 @@ internal sealed class LossFinder
         if (contract is not (JsonArrayContract or JsonDictionaryContract))
             return false;
 
-        // A stand-in would have the items without their converter.
+        // A substitute would have the items without their converter.
         if (place.Inner(typeof(object), (JsonContainerContract)contract).Converter is not null)
             return false;
         var becomesList = contract is JsonArrayContract && OrdinaryCollections.For(contract, place.Declared) is not null;
@@ -206,15 +233,15 @@ internal sealed class LossFinder
     }
 
     /// <summary>Replaces the JSON of an object by its content.</summary>
-    private void UseStandIn(JsonElement json, object value, Type type, StandIn standIn, Place place)
+    private void UseSubstitute(JsonElement json, object value, Type type, Substitute substitute, Place place)
     {
         if (!_rules.NamesTypes || place.Inner(typeof(object)).Converter is not null)
             return;
         _received.Add(value, json);
         var number = JsonHeads.Of(json, "$id"u8) is { } id ? $"\"$id\":{id.GetRawText()}," : "";
-        var name = JsonConvert.ToString(MarkedType.StandIn + _rules.NameOf(type));
+        var name = JsonConvert.ToString(MarkedType.Substitute + _rules.NameOf(type));
         var head = Encoding.UTF8.GetBytes($"{{{number}\"$type\":{name},\"{ExactContracts.ContentName}\":");
-        _text.Replace(json, [.. head, .. WriteExact(standIn.Take(value), new(standIn.Content)), (byte)'}']);
+        _text.Replace(json, [.. head, .. WriteExact(substitute.Take(value), new(substitute.Content)), (byte)'}']);
     }
 
     /// <summary>The constructors of these types can't read the numbers that Akka's converter has marked.</summary>
@@ -407,7 +434,7 @@ internal sealed class LossFinder
         UseOrdinaryType(json, contract, place);
         if (list.GetType() == typeof(NameValueCollection))
         {
-            var texts = StandIns.ItemsOf((NameValueCollection)list)
+            var texts = Substitutes.ItemsOf((NameValueCollection)list)
                 .Select(text => text is null ? "null" : ExactReader.Text.Verbatim(text));
             _text.Replace(values, $"[{string.Join(',', texts)}]");
             return;

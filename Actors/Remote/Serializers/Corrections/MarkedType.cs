@@ -8,8 +8,8 @@ namespace ActorUdp.Remote.Serializers;
 /// </summary>
 internal sealed class MarkedType(Type type, char mark) : TypeDelegator(type)
 {
-    /// <summary>The object has the content of a <see cref="Serializers.StandIn"/>.</summary>
-    public const char StandIn = '#';
+    /// <summary>The object has the content of a <see cref="Serializers.Substitute"/>.</summary>
+    public const char Substitute = '#';
 
     /// <summary>The object is an <see cref="EarlyObject"/>.</summary>
     public const char Early = '@';

@@ -68,7 +68,7 @@ internal sealed class MemberShape
         var isSetByReceiver = Role is not (MemberRole.Computed or MemberRole.Filled);
         MayBeLostIfOmitted = isSetByReceiver && (MayHaveInitialValue || omitsOthersThanZero);
         IsExactIfWritten = JsonCode.IsSimple(Declared) && !_inexact.Contains(Declared);
-        var isOfDotNet = member is null || PlainCode.IsOfDotNet(member.DeclaringType!);
+        var isOfDotNet = member is null || TrivialCode.IsOfDotNet(member.DeclaringType!);
         var sources = isOfDotNet || Field is not null ? [] : FieldUse.SourcesOf(member);
         IsComputedAnew = Role == MemberRole.Computed && !isOfDotNet && !sources.Any(IsFixedAndPrivate);
         MayShowPrivateState = Role == MemberRole.Computed && member is not null && IsDataOfDotNet(member);
@@ -214,7 +214,7 @@ internal sealed class MemberShape
     private static bool IsInternalOfDotNet(MemberInfo member)
     {
         var owner = member.DeclaringType!;
-        if (!PlainCode.IsOfDotNet(owner) || owner == typeof(Exception))
+        if (!TrivialCode.IsOfDotNet(owner) || owner == typeof(Exception))
             return false;
         var isAutomatic = FieldUse.BehindMember(member)?.IsDefined(typeof(CompilerGeneratedAttribute)) == true;
         return !isAutomatic || !owner.IsAssignableTo(typeof(Exception));
@@ -239,7 +239,7 @@ internal sealed class MemberShape
     private bool IsDataOfDotNet(MemberInfo member)
     {
         var type = member.DeclaringType!;
-        if (type.IsValueType || type.IsAssignableTo(typeof(Exception)) || !PlainCode.IsOfDotNet(type))
+        if (type.IsValueType || type.IsAssignableTo(typeof(Exception)) || !TrivialCode.IsOfDotNet(type))
             return false;
 
         // Such getters tell when the object was created, or return a resource of this process.
@@ -247,7 +247,7 @@ internal sealed class MemberShape
             return false;
 
         // An object that takes no value at all is a tool, such as a lock or a stopwatch.
-        return IsReadForConstructor || StandIns.Of(type) is not null || _owner.Properties.Any(other => other.Writable);
+        return IsReadForConstructor || Substitutes.Of(type) is not null || _owner.Properties.Any(other => other.Writable);
     }
 
     // The argument for a member that a message doesn't mention is zero.

@@ -108,7 +108,7 @@ internal sealed class NewObjects
 
     private bool ReturnsNew(MethodInfo method)
     {
-        if (method.DeclaringType is null || PlainCode.IsOfDotNet(method.DeclaringType))
+        if (method.DeclaringType is null || TrivialCode.IsOfDotNet(method.DeclaringType))
             return _copies.Contains(method.Name);
         var isKnown = (!method.IsVirtual || method.IsFinal) && method.GetMethodBody() is not null;
         return isKnown

@@ -29,8 +29,8 @@ internal sealed class ObjectShape
             .Select(property => new MemberShape(contract, property, UsesParameters, constructors))];
         Constructor = UsesParameters ? Array.Find(constructors, constructor => IsCalledBy(contract, constructor)) : null;
         Hidden = hasNoCreator && type is { IsAbstract: false, IsValueType: false } ? HiddenConstructor.Of(type, Members) : null;
-        CanBeEarly = (Constructor is not null || Hidden is not null) && type.IsClass && !PlainCode.HasFinalizer(type);
-        IsTool = PlainCode.IsOfDotNet(type) && !type.IsValueType && !IsValue(type);
+        CanBeEarly = (Constructor is not null || Hidden is not null) && type.IsClass && !TrivialCode.HasFinalizer(type);
+        IsTool = TrivialCode.IsOfDotNet(type) && !type.IsValueType && !IsValue(type);
     }
 
     /// <summary>The constructor with parameters that Akka's reader calls; null: none, or unknown.</summary>
@@ -76,7 +76,7 @@ internal sealed class ObjectShape
 
     private bool IsValue(Type type)
     {
-        if (IsCreatedLast || StandIns.Of(type) is not null)
+        if (IsCreatedLast || Substitutes.Of(type) is not null)
             return true;
         return !type.IsAssignableTo(typeof(IDisposable)) && Array.Exists(Members, member => member.Contract.Writable);
     }

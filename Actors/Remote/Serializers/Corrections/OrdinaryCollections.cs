@@ -28,6 +28,6 @@ internal static class OrdinaryCollections
             return false;
         var isOfCompiler = type.Name.StartsWith('<');
         var isInternal = type.IsNested || type.IsNotPublic;
-        return isOfCompiler || (isInternal && PlainCode.IsOfDotNet(type));
+        return isOfCompiler || (isInternal && TrivialCode.IsOfDotNet(type));
     }
 }

@@ -29,7 +29,7 @@ internal readonly struct OwnObjects(object owner, ConstructorInfo[] constructors
     {
         var self = this;
         return LevelsOf(view.GetType())
-            .Where(PlainCode.IsOfDotNet)
+            .Where(TrivialCode.IsOfDotNet)
             .SelectMany(level => level.GetFields(ObjectShape.Own))
             .Where(field => field.FieldType is { IsValueType: false, IsPointer: false })
             .Select(field => field.GetValue(view))
@@ -45,7 +45,7 @@ internal readonly struct OwnObjects(object owner, ConstructorInfo[] constructors
     /// <summary>The fields that only get new objects.</summary>
     private static FieldInfo[] FieldsOf(Type type, ConstructorInfo? constructor)
     {
-        Type[] levels = [.. LevelsOf(type).Where(level => !PlainCode.IsOfDotNet(level))];
+        Type[] levels = [.. LevelsOf(type).Where(level => !TrivialCode.IsOfDotNet(level))];
 
         // The compiler's constructor only copies a record.
         var constructors = type.GetConstructors(ObjectShape.Own)

@@ -74,7 +74,7 @@ internal sealed class RestoredMember(MemberShape member, ExactReader reader) : E
     /// <summary>Only the owner may know how to create the object.</summary>
     private bool TryReadInto(object? own, Unreadable unreadable)
     {
-        if (own is null || unreadable.Json is not { } json || PlainCode.IsOfDotNet(own.GetType()))
+        if (own is null || unreadable.Json is not { } json || TrivialCode.IsOfDotNet(own.GetType()))
             return false;
         if (JToken.Parse(json) is not JObject sent || (string?)sent["$type"] != JsonFormats.NameOf(own.GetType()))
             return false;
@@ -103,7 +103,7 @@ internal sealed class RestoredMember(MemberShape member, ExactReader reader) : E
     /// <summary>Reads the value. Akka's reader skips it, so nobody has made sure that it can be read.</summary>
     internal sealed class Attempt(MemberShape member) : ReadingConverter
     {
-        public bool IsPlain => member.Converter is null;
+        public bool IsStandard => member.Converter is null;
 
         public override object? ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer)
         {

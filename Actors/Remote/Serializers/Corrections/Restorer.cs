@@ -110,7 +110,7 @@ internal readonly struct Restorer(ExactReader reader, object target, Constructor
     private bool TryFillMembers(object own, object copy, JsonObjectContract contract)
     {
         var type = own.GetType();
-        if (PlainCode.IsOfDotNet(type) || contract.Converter is not null || reader.Converts(type))
+        if (TrivialCode.IsOfDotNet(type) || contract.Converter is not null || reader.Converts(type))
             return false;
         var parameters = ((JsonObjectContract)reader.Contracts.ResolveContract(type)).CreatorParameters;
         var inner = new Restorer(reader, own, []) { Parent = target };

@@ -58,7 +58,7 @@ internal sealed class SameValues(IContractResolver contracts, Func<Type, bool> c
     private bool ShowsContent(JsonContract contract)
     {
         var type = contract.UnderlyingType;
-        if (type.IsAssignableTo(typeof(ISurrogated)) || StandIns.Of(type) is not null)
+        if (type.IsAssignableTo(typeof(ISurrogated)) || Substitutes.Of(type) is not null)
             return false;
         return contract is JsonArrayContract or JsonDictionaryContract || (contract.Converter is null && !converts(type));
     }

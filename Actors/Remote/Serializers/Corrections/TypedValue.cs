@@ -12,7 +12,7 @@ namespace ActorUdp.Remote.Serializers;
 internal abstract class TypedValue
 {
     /// <summary>Precedes the name of the value's type.</summary>
-    public const char Plain = '=';
+    public const char Unconverted = '=';
 
     /// <summary>The same if a converter has written the value.</summary>
     public const char Converted = '~';
@@ -56,11 +56,11 @@ internal sealed class TypedValueBinder(ISerializationBinder others) : ISerializa
 {
     public Type BindToType(string? assemblyName, string typeName)
     {
-        if (typeName is [MarkedType.StandIn or MarkedType.Early, ..])
+        if (typeName is [MarkedType.Substitute or MarkedType.Early, ..])
             return new MarkedType(others.BindToType(assemblyName, typeName[1..]), typeName[0]);
-        if (typeName is not [TypedValue.Plain or TypedValue.Converted, ..])
+        if (typeName is not [TypedValue.Unconverted or TypedValue.Converted, ..])
             return others.BindToType(assemblyName, typeName);
-        var wrapper = typeName[0] == TypedValue.Plain ? typeof(TypedValue<>) : typeof(ConvertedValue<>);
+        var wrapper = typeName[0] == TypedValue.Unconverted ? typeof(TypedValue<>) : typeof(ConvertedValue<>);
         try
         {
             return wrapper.MakeGenericType(others.BindToType(assemblyName, typeName[1..]));

@@ -82,7 +82,9 @@ internal sealed class NodeServices
     /// <summary>How payloads are compressed on connections that this node dials, if the peer allows it.</summary>
     public Compression Compression => Protocol.CompressionOf(isEncrypted: Tls?.Node.DialsTls == true);
 
-    /// <summary>The setting <c>path</c> for channels. Akka's remoting has its own TCP, and simulated networks have none.</summary>
+    /// <summary>
+    /// The setting <c>path</c> for channels. Akka's remoting has its own TCP, and simulated networks have none.
+    /// </summary>
     public PathKind ChannelPaths => Remoting is null && !Environment.Network.IsSimulated ? Settings.Path : PathKind.Udp;
 
     /// <summary>Whether TCP is the path that this node should use, and no detour.</summary>

@@ -5,8 +5,8 @@ using ActorUdp.Timing;
 namespace ActorUdp.Endpoints;
 
 /// <summary>
-/// Lets the messages of many actors share a datagram. While other work waits for the thread pool, the sender's turn gets in line behind
-/// that work, which is likely to send more messages. If a core is free, its thread runs the turn at once. Thread-safe.
+/// Lets the messages of many actors share a datagram. While other work waits for the thread pool, the sender's turn gets in line
+/// behind that work, which is likely to send more messages. If a core is free, its thread runs the turn at once. Thread-safe.
 /// </summary>
 internal sealed class SendGathering(EndpointLink link) : IThreadPoolWorkItem
 {

@@ -14,7 +14,7 @@ internal static partial class FileRename
 
     // Windows doesn't tell when the other program closes the file.
     private static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(10);
 
     /// <summary>Renames a file, and replaces one that has the new name.</summary>
     public static void Replace(string path, string newPath) => Move(path, newPath, overwrite: true);
@@ -83,7 +83,7 @@ internal static partial class FileRename
                 File.Move(path, newPath, overwrite);
                 return;
             }
-            catch (Exception e) when (MayBeOpen(e) && Stopwatch.GetElapsedTime(start) < _patience)
+            catch (Exception e) when (MayBeOpen(e) && Stopwatch.GetElapsedTime(start) < _timeLimit)
             {
                 Thread.Sleep(_pause);
             }

@@ -14,7 +14,7 @@ internal sealed class StoreCluster : IDisposable
 {
     public const int Replicas = 3;
 
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan _longPatience = TimeSpan.FromMinutes(5);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("actorudp-raft-").FullName;
@@ -36,7 +36,7 @@ internal sealed class StoreCluster : IDisposable
 
     /// <summary>Starts replicas and waits until they take part in all shards.</summary>
     public Task StartAsync(params int[] replicas) => Task.WhenAll(replicas.Select(replica =>
-        Launch(replica).WaitAsync(0, e => e.Is("Started"), 2 * _patience, "has started", _cancelled)));
+        Launch(replica).WaitAsync(0, e => e.Is("Started"), 2 * _timeLimit, "has started", _cancelled)));
 
     /// <summary>Starts a replica that needs a snapshot, and kills it when that has begun.</summary>
     public async Task KillInSnapshotAsync(int replica)
@@ -67,7 +67,7 @@ internal sealed class StoreCluster : IDisposable
             var views = Array.ConvertAll(running, replica => ShardsOf(replica.Process));
             if (views.All(view => view.SequenceEqual(views[0])) && views[0].All(shard => Running.Contains(shard.Leader)))
                 return views[0];
-            var left = _patience - Stopwatch.GetElapsedTime(started);
+            var left = _timeLimit - Stopwatch.GetElapsedTime(started);
             await await Task.WhenAny(running.Select(replica =>
                 replica.Process.WaitAsync(replica.Mark, e => e.Is("Leader"), left, "agrees on all leaders", _cancelled)));
         }

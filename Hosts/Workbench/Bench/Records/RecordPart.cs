@@ -13,7 +13,8 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
     private const int Callers = 200;
     private const int Actors = 1_000;
 
-    public static RecordPart OneWay { get; } = new("one-way", "one way, messages/s", o => o with { Kind = BenchKind.Throughput, Tells = true });
+    public static RecordPart OneWay { get; } =
+        new("one-way", "one way, messages/s", o => o with { Kind = BenchKind.Throughput, Tells = true });
 
     public static RecordPart Region { get; } =
         new("region", "one way through a shard region, messages/s", o => o with { Kind = BenchKind.Region, Tells = true });
@@ -64,7 +65,8 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
     [
         OneWay,
         Region,
-        new("envelope", "the same with ShardingEnvelope, messages/s", o => o with { Kind = BenchKind.Region, Tells = true, InEnvelopes = true }),
+        new("envelope", "the same with ShardingEnvelope, messages/s", o =>
+            o with { Kind = BenchKind.Region, Tells = true, InEnvelopes = true }),
         new("ping-pong", $"there and back, {Clients} clients with {UnderWay} requests each, requests/s",
             o => o with { Kind = BenchKind.PingPong, Clients = Clients, UnderWay = UnderWay }),
         AskRecord,
@@ -86,7 +88,9 @@ internal sealed record RecordPart(string Name, string Title, Func<BenchOptions, 
     public MessageFormat? Format { get; private init; }
 
     private static RecordPart Bytes(string name, string title, int size, string settings = "") => new(
-        name, $"one way, arrays of {title}, messages/s", o => OneWay.Options(o) with { Size = size, Settings = settings + o.Settings })
+        name,
+        $"one way, arrays of {title}, messages/s",
+        o => OneWay.Options(o) with { Size = size, Settings = settings + o.Settings })
     { Format = MessageFormat.Bytes(size) };
 
     // A real network's MTU doesn't limit the datagrams inside TCP.

@@ -51,7 +51,10 @@ internal class RemoteSystem : IEnd
         var isClustered = options.Kind == BenchKind.Features || RemoteReceiver.ExtractorOf(options) is not null;
         var provider = isClustered ? "cluster" : "remote";
         if (_path is not null)
-            provider = $"{(isClustered ? typeof(UdpClusterActorRefProvider) : typeof(UdpRemoteActorRefProvider)).FullName}, ActorUdp.Remote";
+        {
+            provider = $"{(isClustered ? typeof(UdpClusterActorRefProvider) : typeof(UdpRemoteActorRefProvider)).FullName}, "
+                + "ActorUdp.Remote";
+        }
         if (options.SampleEvery > 0 && _path is not null)
         {
             // Spans are recorded with all their data, but not exported.
@@ -95,7 +98,10 @@ internal class RemoteSystem : IEnd
             config = config.WithFallback(ConfigurationFile.Load(file));
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
         if (certificate is not null)
-            setup = setup.And(new DotNettySslSetup(certificate, false, true, CertificateValidation.PinnedCertificate(certificate.Thumbprint)));
+        {
+            setup = setup.And(
+                new DotNettySslSetup(certificate, false, true, CertificateValidation.PinnedCertificate(certificate.Thumbprint)));
+        }
         try
         {
             System = ActorSystem.Create(place.Name, place.Serializers is null ? setup : setup.And(place.Serializers));
@@ -149,7 +155,8 @@ internal class RemoteSystem : IEnd
 
     private static RemotePath? PathOf(BenchOptions options) => options.Main switch
     {
-        Subject.AkkaUdp when ConfigurationFactory.ParseString(options.Settings).GetString("actor-udp.path") == "tcp" => RemotePath.Tcp,
+        Subject.AkkaUdp when ConfigurationFactory.ParseString(options.Settings).GetString("actor-udp.path") == "tcp" =>
+            RemotePath.Tcp,
         Subject.AkkaUdp => RemotePath.Udp,
         Subject.AkkaTcp => RemotePath.Tcp,
         _ => null,

@@ -6,8 +6,10 @@ using System.Text;
 
 namespace ActorUdp.Remote.Serializers;
 
-/// <summary>Copies the usual texts of messages. For few characters, .NET's search and its encoder take longer to begin than to work.</summary>
-internal static class PlainText
+/// <summary>
+/// Copies the usual texts of messages. For few characters, .NET's search and its encoder take longer to begin than to work.
+/// </summary>
+internal static class UnescapedText
 {
     /// <summary>Longer texts are left to .NET. Pens keep room for a text of this length.</summary>
     public const int Maximum = 64;
@@ -17,11 +19,14 @@ internal static class PlainText
 
     /// <summary>Whether a character is one byte, in JSON too.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static bool IsPlain(char letter) => letter is >= ' ' and <= '~' and not ('"' or '\\');
+    public static bool IsUnescaped(char letter) => letter is >= ' ' and <= '~' and not ('"' or '\\');
 
-    /// <summary>Writes a byte for each character. Returns false unless all are plain. The target must have room for them.</summary>
+    /// <summary>
+    /// Writes a byte for each character. Returns false unless all are ASCII that needs no escape.
+    /// The target must have room for them.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static bool TryCopyPlain(ReadOnlySpan<char> text, Span<byte> target)
+    public static bool TryCopyUnescaped(ReadOnlySpan<char> text, Span<byte> target)
     {
         if (text.Length < Step)
             return TryCopyFew(text, target);
@@ -53,9 +58,10 @@ internal static class PlainText
 
     /// <summary>Whether so many bytes at the beginning are ASCII.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static bool IsAscii(ReadOnlySpan<byte> bytes, int length) => length <= Vector128<byte>.Count && bytes.Length >= Vector128<byte>.Count
-        ? BitOperations.TrailingZeroCount(Vector128.Create(bytes).ExtractMostSignificantBits()) >= length
-        : Ascii.IsValid(bytes[..length]);
+    public static bool IsAscii(ReadOnlySpan<byte> bytes, int length) =>
+        length <= Vector128<byte>.Count && bytes.Length >= Vector128<byte>.Count
+            ? BitOperations.TrailingZeroCount(Vector128.Create(bytes).ExtractMostSignificantBits()) >= length
+            : Ascii.IsValid(bytes[..length]);
 
     /// <summary>Creates a text from bytes that are known to be ASCII.</summary>
     /// <remarks>Latin-1 is the same as UTF-8 for these, and needn't check them again.</remarks>
@@ -66,7 +72,7 @@ internal static class PlainText
     {
         for (var i = 0; i < text.Length; i++)
         {
-            if (!IsPlain(text[i]))
+            if (!IsUnescaped(text[i]))
                 return false;
             target[i] = (byte)text[i];
         }

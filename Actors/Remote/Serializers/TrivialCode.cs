@@ -6,10 +6,10 @@ using System.Runtime.CompilerServices;
 namespace ActorUdp.Remote.Serializers;
 
 /// <summary>
-/// Recognizes constructors, getters and setters that only store and return values, like those of records. The application can't notice how often they
-/// run.
+/// Recognizes constructors, getters and setters that only store and return values, like those of records. The application can't
+/// notice how often they run.
 /// </summary>
-internal static class PlainCode
+internal static class TrivialCode
 {
     private const BindingFlags All = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
@@ -35,9 +35,11 @@ internal static class PlainCode
             && Check(method, stores: method is not MethodInfo getter || getter.ReturnType == typeof(void), 0));
 
     /// <summary>Whether values of a type are compared and hashed without code that the application has written.</summary>
-    public static bool HasPlainEquality(Type type) => HasPlainEquality(type, 0);
+    public static bool HasTrivialEquality(Type type) => HasTrivialEquality(type, 0);
 
-    /// <summary>Returns false if <see cref="object.Equals(object)"/> is that of .NET or of a record, which refuse objects of other types.</summary>
+    /// <summary>
+    /// Returns false if <see cref="object.Equals(object)"/> is that of .NET or of a record, which refuse objects of other types.
+    /// </summary>
     public static bool MayEqualOtherTypes(Type type)
     {
         var methods = type.GetMethods(All).Where(method => method.Name == nameof(Equals));
@@ -50,14 +52,14 @@ internal static class PlainCode
     public static bool ComparesChains(Type type) => type.IsClass
         && type.GetMethod(nameof(Equals), All | BindingFlags.ExactBinding, [type]) is { } equals
         && equals.IsDefined(typeof(CompilerGeneratedAttribute))
-        && !HasPlainEquality(type);
+        && !HasTrivialEquality(type);
 
     /// <summary>Whether code runs when an object is collected. It would also run for objects that are read again.</summary>
     public static bool HasFinalizer(Type type) => type.GetMethod("Finalize", All, [])?.DeclaringType != typeof(object);
 
     private static string KeyOf(Assembly assembly) => Convert.ToHexString(assembly.GetName().GetPublicKeyToken() ?? []);
 
-    private static bool HasPlainEquality(Type type, int depth)
+    private static bool HasTrivialEquality(Type type, int depth)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
         if (JsonCode.IsSimple(type) || type == typeof(IActorRef))
@@ -68,7 +70,7 @@ internal static class PlainCode
             && (isTuple || type.GetMethods(All | BindingFlags.DeclaredOnly).All(method =>
                 method.Name.Split('.')[^1] is not (nameof(Equals) or nameof(GetHashCode) or "get_EqualityContract")
                 || method.IsDefined(typeof(CompilerGeneratedAttribute))))
-            && type.GetFields(All).All(field => HasPlainEquality(field.FieldType, depth + 1));
+            && type.GetFields(All).All(field => HasTrivialEquality(field.FieldType, depth + 1));
     }
 
     private static bool Check(MethodBase method, bool stores, int depth)
@@ -126,7 +128,8 @@ internal static class PlainCode
         ILOpCode.Dup or ILOpCode.Pop or ILOpCode.Ret or ILOpCode.Throw => 0,
         ILOpCode.Add or ILOpCode.Sub or ILOpCode.Mul or ILOpCode.Conv_r_un or (>= ILOpCode.Conv_i1 and <= ILOpCode.Conv_u8) => 0,
         (>= ILOpCode.Ldarg_s and <= ILOpCode.Stloc_s) or ILOpCode.Ldc_i4_s or (>= ILOpCode.Br_s and <= ILOpCode.Blt_un_s) => 1,
-        ILOpCode.Ldfld or ILOpCode.Ldflda or ILOpCode.Stfld or ILOpCode.Ldsfld or ILOpCode.Call or ILOpCode.Callvirt or ILOpCode.Newobj => 4,
+        ILOpCode.Ldfld or ILOpCode.Ldflda or ILOpCode.Stfld or ILOpCode.Ldsfld
+            or ILOpCode.Call or ILOpCode.Callvirt or ILOpCode.Newobj => 4,
         ILOpCode.Ldc_i4 or ILOpCode.Ldc_r4 or ILOpCode.Ldstr => 4,
         ILOpCode.Ldc_i8 or ILOpCode.Ldc_r8 => 8,
         _ => -1,

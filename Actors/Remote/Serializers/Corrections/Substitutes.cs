@@ -17,18 +17,18 @@ namespace ActorUdp.Remote.Serializers;
 /// <summary>
 /// The content of an object whose JSON only describes it, such as the length of a <c>Memory</c>.
 /// </summary>
-internal sealed record StandIn(Type Content, Func<object, object> Take, Func<object, object> Create);
+internal sealed record Substitute(Type Content, Func<object, object> Take, Func<object, object> Create);
 
 /// <summary>
 /// The types of .NET, Akka and Protobuf whose content no constructor can get from their JSON. Thread-safe.
 /// </summary>
-internal static class StandIns
+internal static class Substitutes
 {
-    private static readonly ConcurrentDictionary<Type, StandIn?> _objects = new();
+    private static readonly ConcurrentDictionary<Type, Substitute?> _objects = new();
     private static readonly ConcurrentDictionary<Type, Func<IEnumerable, object>?> _collections = new();
 
     /// <summary>Returns null for other types.</summary>
-    public static StandIn? Of(Type type) => _objects.GetOrAdd(type, static own =>
+    public static Substitute? Of(Type type) => _objects.GetOrAdd(type, static own =>
     {
         if (own == typeof(Index))
             return Define((Index index) => index.IsFromEnd ? ~index.Value : index.Value, value => value < 0 ? ^~value : value);
@@ -50,11 +50,11 @@ internal static class StandIns
             return Define((ProtobufBytes bytes) => bytes.ToByteArray(), bytes => ProtobufBytes.CopyFrom(bytes));
         if (own == typeof(ClaimsIdentity))
             return Define<ClaimsIdentity, IdentityContent>(IdentityContent.Of, content => content.ToIdentity());
-        if (own.IsSubclassOf(typeof(Encoding)) && PlainCode.IsOfDotNet(own))
+        if (own.IsSubclassOf(typeof(Encoding)) && TrivialCode.IsOfDotNet(own))
             return Define<Encoding, (int, bool, string?, string?)>(Describe, EncodingOf);
-        if (own.IsSubclassOf(typeof(StringComparer)) && PlainCode.IsOfDotNet(own))
+        if (own.IsSubclassOf(typeof(StringComparer)) && TrivialCode.IsOfDotNet(own))
             return Define<StringComparer, (string?, CompareOptions)>(Describe, ComparerOf);
-        return GenericOf(own)?.StandInFor(own);
+        return GenericOf(own)?.SubstituteFor(own);
     });
 
     /// <summary>
@@ -131,27 +131,27 @@ internal static class StandIns
 
     private static Generic? GenericOf(Type type)
     {
-        var isOfLibrary = PlainCode.IsOfDotNet(type) || ActorInternals.IsOfAkka(type);
+        var isOfLibrary = TrivialCode.IsOfDotNet(type) || ActorInternals.IsOfAkka(type);
         if (!isOfLibrary || type.GenericTypeArguments is not { Length: 1 or 2 } parts)
             return null;
         var definition = parts.Length == 1 ? typeof(Generic<>) : typeof(Generic<,>);
         return (Generic?)Activator.CreateInstance(definition.MakeGenericType(parts));
     }
 
-    private static StandIn Define<T, TContent>(Func<T, TContent> take, Func<TContent, T> create)
+    private static Substitute Define<T, TContent>(Func<T, TContent> take, Func<TContent, T> create)
         where T : notnull
         where TContent : notnull => new(typeof(TContent), value => take((T)value), content => create((TContent)content));
 
     private abstract class Generic
     {
-        public abstract StandIn? StandInFor(Type type);
+        public abstract Substitute? SubstituteFor(Type type);
 
         public abstract Func<IEnumerable, object>? CreatorFor(Type type);
     }
 
     private sealed class Generic<T1, T2> : Generic
     {
-        public override StandIn? StandInFor(Type type)
+        public override Substitute? SubstituteFor(Type type)
         {
             if (type == typeof(PriorityQueue<T1, T2>))
                 return Define<PriorityQueue<T1, T2>, (T1, T2)[]>(queue => [.. queue.UnorderedItems], items => new(items));
@@ -173,7 +173,7 @@ internal static class StandIns
 
     private sealed class Generic<T> : Generic
     {
-        public override StandIn? StandInFor(Type type)
+        public override Substitute? SubstituteFor(Type type)
         {
             if (type == typeof(Memory<T>))
                 return Define((Memory<T> memory) => memory.ToArray(), items => new Memory<T>(items));
