@@ -22,7 +22,7 @@ public static class ActorUdpEndpointRouteBuilderExtensions
     /// <see cref="MapActorUdpOnPort"/> (docs/guide/monitoring.md).
     /// </summary>
     /// <remarks>
-    /// The type parameter prevents that calls are ambiguous in programs that import <c>ActorUdp.Dashboard</c>, too.
+    /// It has a type parameter, so that a call isn't ambiguous in a program that also imports <c>ActorUdp.Dashboard</c>.
     /// </remarks>
     /// <typeparam name="TBuilder">The type of the application.</typeparam>
     /// <param name="endpoints">The application.</param>

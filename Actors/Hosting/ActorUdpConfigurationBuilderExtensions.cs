@@ -8,7 +8,8 @@ namespace Akka.Hosting;
 
 /// <summary>ActorUdp for Akka.Hosting.</summary>
 /// <remarks>
-/// <c>params</c> prevents that calls are ambiguous in programs that import <c>ActorUdp.Hosting</c>, too.
+/// These methods need no <c>using</c> of ActorUdp. They have <c>params</c>, so that a call isn't ambiguous in a program that
+/// also imports <c>ActorUdp.Hosting</c>.
 /// </remarks>
 /// <example>
 /// <code>

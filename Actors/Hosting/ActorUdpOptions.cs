@@ -14,7 +14,8 @@ public sealed partial class ActorUdpOptions
     /// <summary>
     /// Settings from appsettings.json, environment variables and other sources of .NET, usually
     /// <c>builder.Configuration.GetSection("ActorUdp")</c>. The section may be absent. Unknown keys are logged at the start.
-    /// Null: the section <c>ActorUdp</c> is only read if it has the node's only secret. Otherwise, it causes a warning.
+    /// If you leave this null, a section <c>ActorUdp</c> is ignored with a warning. But it is read if it has a secret, and the
+    /// node would otherwise run without one.
     /// </summary>
     public IConfigurationSection? Configuration { get; set; }
 

@@ -163,7 +163,7 @@ public sealed class TlsClusterSpec : IDisposable
         var address = from.Address.WithHost(to.Address.Host).WithPort(to.Address.Port);
         var reached = from.System.ActorSelection(new RootActorPath(address) / "user").ResolveOne(_timeout);
 
-        await here.Contain("began a TLS handshake, which failed", reason);
+        await here.Contain("TLS has failed for a connection from", reason);
         await there.Contain(reasonThere);
         Assert.False(reached.IsCompleted);
 

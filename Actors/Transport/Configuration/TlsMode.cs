@@ -1,6 +1,9 @@
 namespace ActorUdp.Configuration;
 
-/// <summary>Which connections use TLS (key <c>tls.mode</c>). Nodes of neighbouring modes work together.</summary>
+/// <summary>
+/// Which connections use TLS (key <c>tls.mode</c>). A running cluster goes from no TLS to <see cref="Accept"/>, then to
+/// <see cref="Use"/>, and then to <see cref="Require"/>. Nodes work together if they are at most one of these steps apart.
+/// </summary>
 public enum TlsMode
 {
     /// <summary>With a secret, <see cref="Require"/>. Without one, the other TLS settings decide.</summary>

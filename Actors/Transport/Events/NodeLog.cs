@@ -60,7 +60,7 @@ internal sealed class NodeLog(TransportClock clock, TransportCounters counters, 
         if (_rejections.IsDue(failure.Problem, NamesEachDialer ? dialer : 0))
         {
             log.Warning(
-                "{Node} began a TLS handshake, which failed: {Cause} Others with the same reason are logged once a "
+                "TLS has failed for a connection from {Node}: {Cause} Others with the same reason are logged once a "
                     + "minute, and counted in {Metric}.",
                 peer.HostAndPort, SettingKind.Quote(failure.Text), TransportMetrics.RejectedHandshakes);
         }

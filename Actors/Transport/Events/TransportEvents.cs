@@ -22,7 +22,10 @@ public sealed record PeerConnected(PeerAddress Peer, ulong Uid, string NodeName)
 /// <param name="NodeName">The peer's node name.</param>
 public sealed record PeerAccepted(PeerAddress Peer, ulong Uid, string NodeName) : PeerEvent(Peer);
 
-/// <summary>The peer doesn't answer. Until it does, new messages to it are refused. Published once per outage.</summary>
+/// <summary>
+/// The peer doesn't answer. Until it does, channels refuse new messages for it, and Akka's messages wait. Published once per
+/// outage.
+/// </summary>
 /// <param name="Peer">The peer.</param>
 /// <param name="Reason">The reason.</param>
 public sealed record PeerUnreachable(PeerAddress Peer, UnavailableReason Reason) : PeerEvent(Peer);

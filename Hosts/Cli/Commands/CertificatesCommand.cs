@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using ActorUdp.Cli.Certificates;
 using ActorUdp.Cli.Console;
 using ActorUdp.Configuration;
+using ActorUdp.Diagnostics;
 using ActorUdp.Streams;
 
 namespace ActorUdp.Cli.Commands;
@@ -14,6 +15,8 @@ namespace ActorUdp.Cli.Commands;
 /// </summary>
 internal static class CertificatesCommand
 {
+    private const string RunningCluster = "docs/guide/security.md#secure-a-running-cluster";
+
     /// <summary>The limit for common names in X.509.</summary>
     private const int LongestName = 64;
 
@@ -108,7 +111,8 @@ internal static class CertificatesCommand
         }
         var first = issued.Nodes[0].Node;
         Output.Line($"Try the first one with: actorudp node --tls {first.Path}\nIn an Akka cluster:");
-        Output.Line($"  WithActorUdp(options => options.Tls = TlsOptions.FromFolder({Quoted(first.Path)}))");
+        Output.Line($"  actor-udp.tls {{ certificate.path = {Quoted(first.Path)}, mode = require }}");
+        Output.Line($"A cluster that is already running needs three rounds: {Manual.At(RunningCluster)}");
     }
 
     private static JsonObject ToJson(IssuedCertificates issued) => new()

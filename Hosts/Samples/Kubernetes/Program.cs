@@ -19,7 +19,8 @@ builder.Services.AddAkka("shop", akka => akka
         "customers",
         customer => Props.Create<Customer>(customer),
         HashCodeMessageExtractor.Create(30, message => (message as Greeting)?.Customer),
-        new ShardOptions { StateStoreMode = StateStoreMode.DData })); // With the default, entities can run twice after an update.
+        // With Akka's default mode, entities can run twice after a rolling update.
+        new ShardOptions { StateStoreMode = StateStoreMode.DData }));
 
 var app = builder.Build();
 app.MapHealthChecks("/health/live", new() { Predicate = check => check.Tags.Contains("liveness") });

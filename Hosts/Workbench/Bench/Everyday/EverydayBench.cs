@@ -15,7 +15,7 @@ internal sealed class EverydayBench(BenchOptions options, IReadOnlyList<int> rat
 {
     public const string Part = "everyday";
 
-    public static readonly int[] UsualRates = [20, 200, 3_000];
+    public static readonly int[] UsualRates = [20, 200, 3_000, 10_000];
 
     private const int MaximumWarmUps = 30;
 
