@@ -219,9 +219,7 @@ internal sealed class PeerOutbox
             _dialedAt = now;
             _unacknowledged = 0;
             _channels = [.. _kinds.Select(OpenChannel)];
-            var link = _core.Outbound.Dial(Peer, _introducer, keeps: false);
-            if (_introducer is null)
-                _hold.MoveTo(link);
+            var link = _core.Outbound.Dial(Peer, _introducer, keeps: false, hold: _hold);
             link.Transmitting += OnTurn;
 
             // A peer without an advertised address can't be reached after its connection has ended.

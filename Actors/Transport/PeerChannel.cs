@@ -253,13 +253,7 @@ public sealed class PeerChannel
     }
 
     /// <summary>Returns the link to the peer. After a disconnect, the peer is dialed again.</summary>
-    private OutboundLink Dial() => _link is { IsRemoved: false } link ? link : _link = DialAgain();
-
-    private OutboundLink DialAgain()
-    {
-        var link = _links.Dial(Peer, _introducer, keeps: Hold is null);
-        if (_introducer is null)
-            Hold?.MoveTo(link);
-        return link;
-    }
+    private OutboundLink Dial() => _link is { IsRemoved: false } link
+        ? link
+        : _link = _links.Dial(Peer, _introducer, keeps: Hold is null, hold: Hold);
 }

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Collections.Concurrent;
+using ActorUdp.Messaging;
 using ActorUdp.Protocol;
 
 namespace ActorUdp.Endpoints;
@@ -30,15 +31,22 @@ internal sealed class OutboundLinks(
     /// Whether to keep the connection if the application requested it (see <see cref="OutboundLink.IsKept"/>).
     /// </param>
     /// <param name="input">Is called for certain by the owner of the link: in its next turn, or when it is removed.</param>
+    /// <param name="hold">
+    /// Keeps a link that the application has requested. It begins before the dial, which may fail before this call returns.
+    /// </param>
     public OutboundLink Dial(
-        PeerAddress peer, Introducer? introducer = null, bool keeps = true, Action<OutboundLink, MonotonicNanos>? input = null)
+        PeerAddress peer, Introducer? introducer = null, bool keeps = true, Action<OutboundLink, MonotonicNanos>? input = null,
+        LinkHold? hold = null)
     {
         var link = FindOrAdd(peer, out var isNew);
         if (introducer is null)
+        {
             link.Request(keeps);
+            hold?.MoveTo(link);
+        }
         var isAllowed = introducer is null || link.DialLimits.TryAdd(introducer);
         if (input is not null && !link.Post(now => input(link, now)))
-            return Dial(peer, introducer, keeps, input);
+            return Dial(peer, introducer, keeps, input, hold);
         if (isNew)
             Open(link, isAllowed);
         return link;
