@@ -324,8 +324,13 @@ internal sealed class AkkaLink(
         Link.Dialing.NeedsTcp && !Link.Route.Responds ? Link.SecondPath.RefusedAt : null;
 
     // A firewall that drops UDP also hides that the port is closed. So a dial has failed if UDP is silent, and TCP refuses.
-    private MonotonicNanos? RefusedInSilenceAt() =>
-        Link.SecondPath.RefusedAt is { } overTcp && Link.Route.WasSilentAt(overTcp) ? overTcp : null;
+    private MonotonicNanos? RefusedInSilenceAt()
+    {
+        // UDP has a result of its own, such as a name that isn't known yet.
+        if (Link.Waits.Unavailable is { IsRefusal: true })
+            return null;
+        return Link.SecondPath.RefusedAt is { } overTcp && Link.Route.WasSilentAt(overTcp) ? overTcp : null;
+    }
 
     // A link that shares the listener's socket never learns that a UDP port is closed.
     private bool IsSilentAndClosed()
