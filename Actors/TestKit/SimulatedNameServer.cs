@@ -55,13 +55,17 @@ public sealed class SimulatedNameServer
     }
 
     /// <summary>Reports the result after the delay. Without one, a name that exists is answered within this call.</summary>
-    internal void Begin(string name, SimulatedHost asker, LookupResult report)
+    /// <param name="name">The name.</param>
+    /// <param name="asker">The node that asks.</param>
+    /// <param name="report">Gets the result.</param>
+    /// <param name="mayWait">Whether the answer for a missing name waits for the nodes that are created at this time.</param>
+    internal void Begin(string name, SimulatedHost asker, LookupResult report, bool mayWait = false)
     {
         if (name.Equals("localhost", StringComparison.OrdinalIgnoreCase))
             report([asker.Address], failure: null);
         else if (Delay > TimeSpan.Zero)
             _fabric.Timers.CreateTimer(Answer, null, Delay, Timeout.InfiniteTimeSpan);
-        else if (_fabric.FindHost(name) is null)
+        else if (mayWait && _fabric.FindHost(name) is null)
             _fabric.Timers.CreateTimer(Answer, null, _nextInstant, Timeout.InfiniteTimeSpan);
         else
             Answer(null);

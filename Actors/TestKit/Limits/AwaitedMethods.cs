@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using ActorUdp.Remote.Internals;
 using ActorUdp.TestKit.Processes;
 using ActorUdp.TestKit.Time;
 
@@ -111,7 +110,7 @@ internal sealed class AwaitedMethods(VirtualTime time, Task awaited)
         if (!_open.Add(task))
             return Activity.Waiting;
         if (!IsMethodOfTest(task))
-            return Fields.Read(task, "_task") is Task limited ? Examine(limited) : Activity.Waiting; // The task of WaitAsync.
+            return RealTimer.LimitedBy(task) is { } limited ? Examine(limited) : Activity.Waiting;
         return Continuations.AwaitedBy(task) switch
         {
             null => Activity.Running,

@@ -239,7 +239,7 @@ internal sealed class RealLimits(VirtualTime time)
         || Continuations.Behind(time.OpenAsks).Contains(task)
         || Continuations.Behind(time.Calls.Open, isFollowed: _ => false).Contains(task);
 
-    private bool IsVirtualDelay(Task task) => time.Turns.Clock.IsOwn(Fields.Read(task, "_timer") as ITimer);
+    private bool IsVirtualDelay(Task task) => time.Turns.Clock.IsOwn(RealTimer.OfDelay(task));
 
     private bool IsOfGracefulStop(Task task) => Continuations.Next(task)
         .SelectMany(Continuations.VariablesOf)

@@ -62,6 +62,12 @@ internal sealed record RealTimer(ITimer Timer, long StartedAt, TimeSpan Duration
         return Of(Fields.Read(linked ?? source, "_timer"));
     }
 
+    /// <summary>The timer of a <c>Task.Delay</c>, on any clock. Null: the task has none.</summary>
+    public static ITimer? OfDelay(Task task) => Fields.Read(task, "_timer") as ITimer;
+
+    /// <summary>The task that a <c>WaitAsync</c> limits. Null: this task isn't that of such a call.</summary>
+    public static Task? LimitedBy(Task task) => Fields.Read(task, "_task") as Task;
+
     /// <summary>
     /// The open tasks whose wait this timer would cut short. A delay that is simply awaited has none, because it is no limit.
     /// </summary>

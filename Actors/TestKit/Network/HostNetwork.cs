@@ -13,8 +13,8 @@ internal sealed class HostNetwork(Fabric fabric, SimulatedHost host) : IDatagram
 {
     private readonly Lock _lock = new();
     private readonly HashSet<SimulatedSocket> _sockets = [];
-    private readonly NameLookups _lookups = new((name, report) => fabric.Names.Begin(name, host, report), fabric.Timers);
     private ProcessTcp? _tcp;
+    private NameLookups? _lookups;
     private bool _severed;
 
     public SimulatedHost Host => host;
@@ -59,7 +59,8 @@ internal sealed class HostNetwork(Fabric fabric, SimulatedHost host) : IDatagram
         return Add(port: 0, IPAddress.IsLoopback(remote.Address) ? new IPEndPoint(host.Address, remote.Port) : remote, buffers);
     }
 
-    public Task<IPAddress[]> Resolve(string name) => _lookups.Resolve(name);
+    public Task<IPAddress[]> Resolve(string name) =>
+        LazyInitializer.EnsureInitialized(ref _lookups, () => new(BeginLookup, fabric.Timers)).Resolve(name);
 
     /// <summary>Looks a name up as DotNetty does: each time anew.</summary>
     /// <exception cref="SocketException">The name is unknown (from the task).</exception>
@@ -110,5 +111,14 @@ internal sealed class HostNetwork(Fabric fabric, SimulatedHost host) : IDatagram
             _sockets.Add(socket);
             return socket;
         }
+    }
+
+    // Before its first socket, a node looks up its own name. Its start blocks meanwhile, so no time would pass.
+    private void BeginLookup(string name, LookupResult report)
+    {
+        bool hasSockets;
+        lock (_lock)
+            hasSockets = _sockets.Count > 0;
+        fabric.Names.Begin(name, host, report, mayWait: hasSockets);
     }
 }
