@@ -17,9 +17,9 @@ public static class ActorUdpGatewayEndpointRouteBuilderExtensions
     /// </summary>
     /// <remarks>
     /// <c>UseWebSockets</c> isn't needed. Requests of web pages are refused. The number of connections is limited for each host,
-    /// and behind a proxy, all clients seem to be one. Then call <c>app.UseForwardedHeaders(new() { ForwardedHeaders =
-    /// ForwardedHeaders.XForwardedFor })</c> first. Without this option, the method does nothing. If the proxy is on another
-    /// machine, also add its address to <c>KnownProxies</c>.
+    /// and behind a proxy, all clients seem to be one. Then call
+    /// <c>app.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.XForwardedFor })</c> first. Without this option,
+    /// the method does nothing. If the proxy is on another machine, also add its address to <c>KnownProxies</c>.
     /// </remarks>
     /// <param name="endpoints">The application.</param>
     /// <param name="pattern">The path of the gateway.</param>
