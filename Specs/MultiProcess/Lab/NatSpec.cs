@@ -60,7 +60,8 @@ public sealed class NatSpec
             {{Workers.Settings}}
             """;
         var started = await process.AskAsync(
-            "start", _limit, default, ("node", node), ("system", "shop"), ("config", config), ("original", ""), ("join", ""));
+            "start", _limit, default, ("node", node), ("system", "shop"), ("config", config), ("original", ""), ("join", ""),
+            ("filter", false));
         AssertBest(started);
         return (string)started["address"]!;
     }

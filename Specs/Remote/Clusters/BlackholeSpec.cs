@@ -29,7 +29,10 @@ public sealed class BlackholeSpec
         await using var cluster = new ClusterOfNodes(pause: "3 s");
         var a = await cluster.Add(Remoting.Udp, settings: Settings);
         var b = await cluster.Add(Remoting.Udp, settings: Settings);
-        var c = await cluster.Add(Remoting.Udp, settings: Settings);
+
+        // If only messages to c are dropped, its gossip arrives until the others miss it. They would adopt its suspicions.
+        const string Later = "akka.cluster.failure-detector.acceptable-heartbeat-pause = 7 s";
+        var c = await cluster.Add(Remoting.Udp, settings: $"{Settings}\n{Later}");
         TestProbe ended = a.Subscribe(typeof(MemberEnded)), quarantined = c.Subscribe(typeof(ThisActorSystemQuarantinedEvent));
 
         await Set(Blackhole.Instance);
@@ -64,5 +67,6 @@ public sealed class BlackholeSpec
         () => Cluster.Get(node.System).State.Unreachable.Select(member => member.Address).ToHashSet()
                 .SetEquals(others.Select(other => other.Address))
             && others.All(other => NodeWiring.Of(node.System)!.Statuses.IsSilent(other.Address)),
-        () => $"{node.Address} must miss {others.Length}, but sees {string.Join(", ", RemotePeerStatus.Of(node.System))}.");
+        () => $"{node.Address} must miss {others.Length}, but sees {string.Join(", ", RemotePeerStatus.Of(node.System))}. "
+            + $"Unreachable: {string.Join(", ", Cluster.Get(node.System).State.Unreachable)}.");
 }

@@ -21,13 +21,22 @@ public sealed class UnusablePathSpec
         var channel = a.Open(b, "orders");
 
         // Several dials, with a pause of four seconds after each.
+        var hasAccepted = false;
         for (var i = 0; i < 3; i++)
         {
-            channel.TrySend("hello"u8);
+            hasAccepted |= channel.TrySend("hello"u8) == SendResult.Accepted;
             await rejections.Next();
         }
         Assert.Equal(
             $"{b.Address} rejected the connection ({reason}). Its answer: \"{text}\".", (await log.Next()).Message.ToString());
+
+        // The first message may have been faster than the refusal.
+        if (hasAccepted)
+        {
+            Assert.Equal(
+                $"{b.Address} refuses the connection. Messages that may be lost, because it hasn't confirmed them: 1.",
+                (await log.Next()).Message.ToString());
+        }
         log.AssertNoMore();
         Assert.False(a.Udp.Peers().Single().UsesTcp);
     }
