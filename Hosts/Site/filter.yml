@@ -1,0 +1,4 @@
+# The compiler adds this method to each record.
+apiRules:
+- exclude:
+    uidRegex: \{Clone\}\$$
