@@ -49,10 +49,15 @@ internal sealed class ProcessCommands
     public async Task RunAsync()
     {
         using var commands = new StreamReader(System.Console.OpenStandardInput());
-        while (await commands.ReadLineAsync().ConfigureAwait(false) is { } line)
+        while (await ReadLineAsync(commands).ConfigureAwait(false) is { } line)
             _ = AnswerAsync((JsonObject)JsonNode.Parse(line)!);
         await _ended.CancelAsync().ConfigureAwait(false);
     }
+
+    // The reader's own method blocks a thread of the pool. On 2 cores, that would leave one for the work that is measured.
+    private static Task<string?> ReadLineAsync(StreamReader commands) => Task.Factory.StartNew(
+        commands.ReadLine, CancellationToken.None,
+        TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously, TaskScheduler.Default);
 
     private async Task AnswerAsync(JsonObject command)
     {
