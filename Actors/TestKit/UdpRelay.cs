@@ -41,6 +41,7 @@ public sealed class UdpRelay : IDisposable, IDeadlineTarget
 
     // Datagrams that are received together count as sent at the same time, so that they arrive together.
     private MonotonicNanos? _now;
+    private long _receivedBytes;
 
     /// <summary>Starts a relay that loses nothing.</summary>
     /// <param name="node">The address that the node listens on. Null: it is set later.</param>
@@ -59,7 +60,7 @@ public sealed class UdpRelay : IDisposable, IDeadlineTarget
             Change(_toNode, change);
             Change(_fromNode, change);
         });
-        _thread = new EndpointThread(_clock, IdleStrategyKind.Blocking, "udp-relay", prefersBatches: true);
+        _thread = new EndpointThread(_clock, IdleStrategyKind.Blocking, "udp-relay", new TrafficLevel(() => _receivedBytes));
         _deadline = new DeadlineTimer.Deadline(_thread.Timer, this);
         _buffers = new SocketBuffers(SocketBuffer, SocketBuffer, Clamped: null, _thread.Poller);
         try
@@ -163,6 +164,7 @@ public sealed class UdpRelay : IDisposable, IDeadlineTarget
     {
         lock (_lock)
         {
+            _receivedBytes += datagram.Length;
             var now = _now ??= _clock.Now;
             var link = client is null ? _toNode : _fromNode;
             if (client is null)

@@ -59,7 +59,7 @@ internal sealed class EndpointThread : IDisposable
 
     private readonly GatheredWakeUps _wakeUps = new();
     private readonly IdleStrategyKind _strategy;
-    private readonly bool _prefersBatches;
+    private readonly TrafficLevel? _traffic;
     private readonly TransportClock _clock;
     private readonly SocketPoller? _poller = SocketPoller.TryCreate();
     private readonly ISleeper _sleeper;
@@ -75,13 +75,13 @@ internal sealed class EndpointThread : IDisposable
     /// <param name="clock">The transport's clock.</param>
     /// <param name="strategy">What the thread does when there is no work.</param>
     /// <param name="name">The thread's name.</param>
-    /// <param name="prefersBatches">
-    /// Whether the thread prefers batches over latency. It then doesn't preempt other threads when it wakes, and with the
-    /// blocking strategy it never spins. Use it if the application needs most of the processor time for each message.
+    /// <param name="traffic">
+    /// Pass it if the application needs most of the processor time for each message. With the blocking strategy, the thread then
+    /// never spins. While the traffic is high, it also doesn't preempt other threads when it wakes.
     /// </param>
-    public EndpointThread(TransportClock clock, IdleStrategyKind strategy, string name, bool prefersBatches = false)
+    public EndpointThread(TransportClock clock, IdleStrategyKind strategy, string name, TrafficLevel? traffic = null)
     {
-        _prefersBatches = prefersBatches;
+        _traffic = traffic;
         _clock = clock;
         _strategy = strategy;
         _sleeper = _poller ?? (ISleeper)new MonitorSleeper();
@@ -290,7 +290,7 @@ internal sealed class EndpointThread : IDisposable
     private void Run()
     {
         _caller = new(Role.Own, this);
-        TimeSlice.Shorten(interrupts: !_prefersBatches);
+        var hasShortSlices = TimeSlice.Shorten();
         var lastWork = _roundAt = _clock.Now.Value;
         while (true)
         {
@@ -298,6 +298,8 @@ internal sealed class EndpointThread : IDisposable
             Interlocked.Exchange(ref _state, Awake);
             if (_stopped)
                 break;
+            if (hasShortSlices && _traffic?.OnRound(_roundAt) == true)
+                TimeSlice.SetInterrupts(!_traffic.IsHigh);
             var worked = RunTurns();
             if (worked)
                 ShareCore(_clock.Now.Value);
@@ -350,7 +352,7 @@ internal sealed class EndpointThread : IDisposable
                     _spin.OnIdle();
 
                 // Spinning would take the core from the threads that produce the work.
-                return _prefersBatches || !_spin.ShouldSpin;
+                return _traffic is not null || !_spin.ShouldSpin;
         }
     }
 

@@ -93,7 +93,10 @@ internal sealed class EndpointThreads : IDisposable
             services.Clock,
             services.Settings.IdleStrategy,
             NameOf("actor-udp", index),
-            prefersBatches: services.Remoting is not null);
+            services.Remoting is null ? null : new TrafficLevel(() => TrafficOf(services.Counters)));
+
+    private static long TrafficOf(TransportCounters counters) =>
+        counters.BytesSent + counters.BytesReceived + (counters.MessagesDelivered * TrafficLevel.BytesOfMessage);
 
     private static string NameOf(string first, int index) => index > 0 ? $"{first}-{index + 1}" : first;
 

@@ -16,6 +16,9 @@ internal static partial class TimeSlice
     private const uint Other = 0;
     private const uint Batch = 3;
 
+    // SCHED_FLAG_RESET_ON_FORK. The thread may start one of .NET's pool, which would otherwise inherit its slices.
+    private const ulong ResetOnFork = 1;
+
     private static readonly nint _setAttributes = RuntimeInformation.ProcessArchitecture switch
     {
         Architecture.X64 => 314,
@@ -24,32 +27,38 @@ internal static partial class TimeSlice
     };
 
     /// <summary>Requests short time slices for the calling thread. Does nothing if the system doesn't support them.</summary>
+    /// <returns>False if they aren't supported, or if the operator has chosen another policy.</returns>
+    public static bool Shorten() => Change(from: Other, to: Other);
+
+    /// <summary>Changes how a thread wakes for which <see cref="Shorten"/> has succeeded.</summary>
     /// <param name="interrupts">
-    /// Whether the thread preempts others when it wakes. If not (SCHED_BATCH), it waits until they sleep or their slice ends. Its
-    /// work then accumulates, and the threads that produce this work are not interrupted each time.
+    /// Whether the calling thread preempts others when it wakes. If not (SCHED_BATCH), it waits until they sleep or their slice
+    /// ends. Its work then accumulates, and the threads that produce this work are not interrupted each time.
     /// </param>
-    public static unsafe void Shorten(bool interrupts)
+    public static void SetInterrupts(bool interrupts) => Change(from: interrupts ? Batch : Other, to: interrupts ? Other : Batch);
+
+    private static unsafe bool Change(uint from, uint to)
     {
         if (!OperatingSystem.IsLinux() || _setAttributes == 0)
-            return;
+            return false;
         var attributes = default(Attributes);
         var size = (uint)Unsafe.SizeOf<Attributes>();
-        if (SystemCall(_setAttributes + 1, 0, &attributes, size, 0) != 0)
-        {
-            Report("sched_getattr");
-            return;
-        }
-        if (attributes.Policy != Other)
-            return;
+        if (!Works("sched_getattr", SystemCall(_setAttributes + 1, 0, &attributes, size, 0)) || attributes.Policy != from)
+            return false;
         attributes.Size = size;
         attributes.Runtime = Shortest;
-        attributes.Policy = interrupts ? Other : Batch;
-        if (SystemCall(_setAttributes, 0, &attributes, 0, 0) != 0)
-            Report("sched_setattr");
+        attributes.Policy = to;
+        attributes.Flags |= ResetOnFork;
+        return Works("sched_setattr", SystemCall(_setAttributes, 0, &attributes, 0, 0));
     }
 
-    private static void Report(string call) => FailedCalls.OfProcess.Report(
-        call, Marshal.GetLastPInvokeError(), "The transport's thread is scheduled like any other, so it may run later.");
+    private static bool Works(string call, nint result)
+    {
+        const string Effect = "The transport's thread is scheduled like any other, so it may run later.";
+        if (result != 0)
+            FailedCalls.OfProcess.Report(call, Marshal.GetLastPInvokeError(), Effect);
+        return result == 0;
+    }
 
     [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true)]
     private static unsafe partial nint SystemCall(nint number, nint thread, Attributes* attributes, nuint first, nuint second);
