@@ -15,9 +15,6 @@ internal sealed class SendGathering(EndpointLink link) : IThreadPoolWorkItem
     /// </summary>
     private const long MaximumWait = MonotonicNanos.PerMillisecond;
 
-    // A single request leaves one item behind: the one that removes its temporary actor.
-    private const int MinimumWaitingWork = 2;
-
     // A thread takes this item before it helps with the work that other threads have caused, so it may have to get in line again.
     private const int MaximumRounds = 3;
 
@@ -67,12 +64,12 @@ internal sealed class SendGathering(EndpointLink link) : IThreadPoolWorkItem
     {
         var threads = ThreadPool.ThreadCount;
         if (threads <= SmallPool)
-            return ThreadPool.PendingWorkItemCount >= MinimumWaitingWork;
+            return ThreadPool.PendingWorkItemCount > 0;
         var (now, answer) = (Stopwatch.GetTimestamp(), Volatile.Read(ref _lastAnswer));
         if (now >= answer)
         {
             var until = now + (threads * ValidityPerThread * Stopwatch.Frequency / MonotonicNanos.PerSecond);
-            answer = ThreadPool.PendingWorkItemCount >= MinimumWaitingWork ? until | 1 : until & ~1;
+            answer = ThreadPool.PendingWorkItemCount > 0 ? until | 1 : until & ~1;
             Volatile.Write(ref _lastAnswer, answer);
         }
         return (answer & 1) == 1;
