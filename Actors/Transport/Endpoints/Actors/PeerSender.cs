@@ -1,5 +1,6 @@
 using ActorUdp.Diagnostics;
 using ActorUdp.Protocol;
+using ActorUdp.Sockets;
 
 namespace ActorUdp.Endpoints;
 
@@ -19,8 +20,8 @@ namespace ActorUdp.Endpoints;
 /// </remarks>
 internal sealed class PeerSender : EndpointActor, ISender
 {
-    // Limit per turn on an application's thread (EndpointThread.WakeInline), which must not be delayed for long.
-    private const int MaximumInlineDatagrams = 4;
+    // System calls in a turn on an application's thread (EndpointThread.WakeInline), which must not be delayed for long.
+    private const int MaximumInlineSends = 4;
 
     private readonly OutboundLink _link;
     private readonly OutboundLinks _outbound;
@@ -234,10 +235,11 @@ internal sealed class PeerSender : EndpointActor, ISender
             return false;
         var more = true;
         var batches = 0;
+        var bytes = 0;
         var isInline = EndpointThread.IsInline;
         for (var sent = 0; more; sent++)
         {
-            var isTurnOver = isInline ? sent >= MaximumInlineDatagrams : _batch.IsEmpty && IsLong(batches, now);
+            var isTurnOver = isInline ? IsInlineTurnOver(sent) : _batch.IsEmpty && IsLong(batches, now);
             if (isTurnOver)
             {
                 more = MayContinue(_batch.Send());
@@ -257,12 +259,20 @@ internal sealed class PeerSender : EndpointActor, ISender
             _link.RegisterIds();
             if (!_link.DialLimits.TryReserve(length))
                 return false;
+            bytes += length;
             more = MayContinue(_batch.Add(length, connection.IsLastSingle));
             if (_batch.IsEmpty)
                 batches++;
         }
         _batch.EndTurn();
         return more;
+
+        // A whole batch costs about as much as waking the transport's thread for its rest.
+        bool IsInlineTurnOver(int datagrams)
+        {
+            var fillsBatch = connection.HasBatches && bytes < IDatagramSocket.MaximumBatch;
+            return (fillsBatch ? batches : datagrams) >= MaximumInlineSends;
+        }
     }
 
     /// <summary>Returns false if nothing more can be sent in this turn.</summary>
