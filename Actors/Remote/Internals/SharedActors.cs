@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace ActorUdp.Remote.Internals;
 
-/// <summary>Recognizes those actors of Akka that serve all others of a node, and send to many recipients. Thread-safe.</summary>
+/// <summary>Recognizes those actors of Akka that send the messages of others, who wait for them meanwhile. Thread-safe.</summary>
 internal static class SharedActors
 {
     // By public names, because the application may lack these packages. The namespaces also have the children of the mediator
@@ -10,6 +10,7 @@ internal static class SharedActors
     private static readonly string[] _prefixes =
     [
         "Akka.Cluster.Tools.PublishSubscribe.", "Akka.Cluster.Tools.Client.ClusterReceptionist", "Akka.DistributedData.",
+        "Akka.Delivery.Internal.ProducerController",
     ];
 
     private static readonly ConcurrentDictionary<Type, bool> _isShared = new();

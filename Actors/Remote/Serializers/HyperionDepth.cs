@@ -37,7 +37,7 @@ internal sealed class HyperionDepth(ExtendedActorSystem system, int maximumSize)
         if (value is nuint and not 0 && AkkaJsonSerializer.Outgoing is not null)
             throw new NotSupportedException("Hyperion would turn a nuint into 0, and so damage a BigInteger above 31 bits.");
         if (_depth == 0 && AkkaJsonSerializer.Outgoing is not null)
-            HyperionLevels.CompareObjects(session, SameObjects.Instance);
+            HyperionLevels.CompareObjects(session, new SameObjects());
         Enter(new Writing(writer, stream, value, session));
     }
 
@@ -94,12 +94,13 @@ internal sealed class HyperionDepth(ExtendedActorSystem system, int maximumSize)
     /// Hyperion writes equal objects once. The hash code of a record would follow a whole chain, or a cycle without an end. So
     /// only flat objects are compared by their values.
     /// </summary>
+    /// <remarks>Each message has its own. Hyperion asks twice for each new object, and most objects have one type.</remarks>
     private sealed class SameObjects : IEqualityComparer<object>
     {
-        public static readonly SameObjects Instance = new();
+        private static readonly ConcurrentDictionary<Type, bool> _flatTypes = new();
 
-        // By the handles of the types. With a Type as the key, the lookups take a tenth of the time for a list of records.
-        private readonly ConcurrentDictionary<nint, bool> _isFlat = new();
+        private (Type? Type, bool IsFlat) _lastType;
+        private (object? Object, int HashCode) _lastObject;
 
         public new bool Equals(object? x, object? y)
         {
@@ -110,16 +111,19 @@ internal sealed class HyperionDepth(ExtendedActorSystem system, int maximumSize)
             return IsFlat(x) && x.Equals(y);
         }
 
-        public int GetHashCode(object obj) => IsFlat(obj) ? obj.GetHashCode() : RuntimeHelpers.GetHashCode(obj);
+        public int GetHashCode(object obj)
+        {
+            if (!ReferenceEquals(obj, _lastObject.Object))
+                _lastObject = (obj, IsFlat(obj) ? obj.GetHashCode() : RuntimeHelpers.GetHashCode(obj));
+            return _lastObject.HashCode;
+        }
 
         private bool IsFlat(object value)
         {
-            if (value is string)
-                return true;
             var type = value.GetType();
-            if (!_isFlat.TryGetValue(type.TypeHandle.Value, out var isFlat))
-                _isFlat[type.TypeHandle.Value] = isFlat = TrivialCode.HasTrivialEquality(type);
-            return isFlat;
+            if (!ReferenceEquals(type, _lastType.Type))
+                _lastType = (type, _flatTypes.GetOrAdd(type, TrivialCode.HasTrivialEquality));
+            return _lastType.IsFlat;
         }
     }
 
