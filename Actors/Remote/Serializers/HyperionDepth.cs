@@ -113,6 +113,9 @@ internal sealed class HyperionDepth(ExtendedActorSystem system, int maximumSize)
 
         public int GetHashCode(object obj)
         {
+            // Hyperion looks for each text, although it never remembers one.
+            if (obj is string)
+                return 0;
             if (!ReferenceEquals(obj, _lastObject.Object))
                 _lastObject = (obj, IsFlat(obj) ? obj.GetHashCode() : RuntimeHelpers.GetHashCode(obj));
             return _lastObject.HashCode;

@@ -142,7 +142,7 @@ internal static class CompareCommand
             settings = (string)(await run.AskAnyAsync("runtime").ConfigureAwait(false))["text"]!;
         }
 
-        var everyday = await new EverydayBench(_options, [ComparePage.EverydayRate], hasSecret: false)
+        var everyday = await new EverydayBench(_options, ComparePage.EverydayRates, hasSecret: false)
             .RunAsync(SilentProgress.Instance, cancelled);
 
         Output.Note("3 of 4: crashes, and idle clusters …");

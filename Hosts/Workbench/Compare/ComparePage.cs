@@ -26,9 +26,10 @@ internal sealed record ComparePage(
     TimeSpan[] Restarts, TrafficVerdict[] Replacements)
 {
     public const int IdleNodes = 3;
-    public const int EverydayRate = 200;
 
     private const string BufferLimit = "/proc/sys/net/core/rmem_max";
+
+    public static IReadOnlyList<int> EverydayRates { get; } = [200, 3_000, 10_000];
 
     public static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(20);
 
@@ -79,9 +80,10 @@ internal sealed record ComparePage(
 
         {Table(RateReport.Columns, Latency.Results.Select(RateReport.RowOf))}
 
-        ## At an everyday rate
+        ## At everyday rates
 
-        A proxy asks sharded entities {EverydayRate} times a second. {EverydayReport.Note}
+        A proxy asks sharded entities at fixed rates. The requests of each millisecond start together, as in a web server.
+        {EverydayReport.Note}
 
         {Table(EverydayReport.Columns, Everyday.Results.Select(EverydayReport.RowOf))}
 
