@@ -87,6 +87,9 @@ internal sealed class AkkaLink(
     /// <summary>The process that the link was last connected to.</summary>
     public AkkaUid Uid => AkkaUid.In(Link.Connection.RemoteUid);
 
+    // A process that was heard may only be paused, and a client never has an open port.
+    private bool MayRun => ties.Exist || Uid.IsKnown || _local.Inbound.DialersAt(Link.Peer) is [_, ..];
+
     /// <summary>The node of a link. Only its sender's turn may call this.</summary>
     public static new AkkaLink Of(OutboundLink other) => (AkkaLink)LinkPeers.Of(other);
 
@@ -201,6 +204,7 @@ internal sealed class AkkaLink(
         flows.OnTurn(work, IsUsed, now);
         var refusedAt = Link.RefusedAt;
         TellApplication(refusedAt, work, now);
+        var closedAt = refusedAt ?? (RefusedInSilenceAt() is { } overTcp && !MayRun ? overTcp : null);
         var more = false;
         foreach (var peer in Peers)
         {
@@ -209,8 +213,8 @@ internal sealed class AkkaLink(
 
             // 4. Publish the snapshot.
             Publish(peer);
-            if (refusedAt.HasValue != peer.Snapshot.IsPortClosed)
-                peer.Snapshot = peer.Snapshot with { IsPortClosed = refusedAt.HasValue };
+            if (closedAt.HasValue != peer.Snapshot.IsPortClosed)
+                peer.Snapshot = peer.Snapshot with { IsPortClosed = closedAt.HasValue };
             reports.CheckThrottle(peer);
 
             // 5. Send the waiting messages along the route, or give them up.
@@ -222,7 +226,7 @@ internal sealed class AkkaLink(
             GiveWayIfSilent(peer, now);
             flows.EndTurn(peer, now);
         }
-        LimitIfPortIsClosed(refusedAt, now);
+        LimitIfPortIsClosed(closedAt, now);
         foreach (var peer in Peers)
             peer.ResumeObjects();
         return more;
@@ -323,7 +327,8 @@ internal sealed class AkkaLink(
     private MonotonicNanos? OnlyPathRefusedAt() =>
         Link.Dialing.NeedsTcp && !Link.Route.Responds ? Link.SecondPath.RefusedAt : null;
 
-    // A firewall that drops UDP also hides that the port is closed. So a dial has failed if UDP is silent, and TCP refuses.
+    // A firewall that drops UDP also hides that the port is closed, and so does the listener's socket. So a dial has failed if
+    // UDP is silent, and TCP refuses.
     private MonotonicNanos? RefusedInSilenceAt()
     {
         // UDP has a result of its own, such as a name that isn't known yet.
