@@ -88,7 +88,16 @@ internal sealed class AkkaLink(
     public AkkaUid Uid => AkkaUid.In(Link.Connection.RemoteUid);
 
     // A process that was heard may only be paused, and a client never has an open port.
-    private bool MayRun => ties.Exist || Uid.IsKnown || _local.Inbound.DialersAt(Link.Peer) is [_, ..];
+    private bool MayRun
+    {
+        get
+        {
+            var wasHeard = ties.Exist || Uid.IsKnown;
+            var hasDialed = _local.Inbound.DialersAt(Link.Peer) is [_, ..];
+            var isClient = hasDialed && MayBeClient;
+            return wasHeard || isClient || IsHeardOnFlow;
+        }
+    }
 
     /// <summary>The node of a link. Only its sender's turn may call this.</summary>
     public static new AkkaLink Of(OutboundLink other) => (AkkaLink)LinkPeers.Of(other);
@@ -327,8 +336,8 @@ internal sealed class AkkaLink(
     private MonotonicNanos? OnlyPathRefusedAt() =>
         Link.Dialing.NeedsTcp && !Link.Route.Responds ? Link.SecondPath.RefusedAt : null;
 
-    // A firewall that drops UDP also hides that the port is closed, and so does the listener's socket. So a dial has failed if
-    // UDP is silent, and TCP refuses.
+    // UDP gives no refusal behind a firewall, on the listener's socket, and when the limits for dials hold its Hellos back. So a
+    // dial has failed if UDP is silent, and TCP refuses.
     private MonotonicNanos? RefusedInSilenceAt()
     {
         // UDP has a result of its own, such as a name that isn't known yet.
