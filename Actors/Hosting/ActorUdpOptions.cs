@@ -9,6 +9,18 @@ namespace ActorUdp.Hosting;
 /// <c>WithRemoting</c>. If a property is null, <see cref="Configuration"/> decides, and then section <c>actor-udp</c> of Akka's
 /// HOCON.
 /// </summary>
+/// <example>
+/// <code>
+/// var builder = Host.CreateApplicationBuilder(args);
+/// builder.Services.AddAkka("shop", akka => akka
+///     .WithRemoting("10.0.0.7", 9000)
+///     .WithActorUdp(options =>
+///     {
+///         options.Configuration = builder.Configuration.GetSection("ActorUdp");
+///         options.TlsSecretFile = "/etc/shop/shop.secret";
+///     }));
+/// </code>
+/// </example>
 public sealed partial class ActorUdpOptions
 {
     /// <summary>

@@ -4,6 +4,12 @@ using ActorUdp.Endpoints;
 namespace ActorUdp;
 
 /// <summary>Something that is wrong with a node now, as in the headline of its dashboard.</summary>
+/// <example>
+/// <code>
+/// foreach (var problem in NodeProblem.Of(system).Where(problem => problem.IsBad))
+///     Console.WriteLine($"{problem.Kind}: {problem.Text} See {problem.Help}.");
+/// </code>
+/// </example>
 public sealed record NodeProblem
 {
     private NodeProblem()

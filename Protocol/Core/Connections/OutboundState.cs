@@ -1,6 +1,6 @@
 namespace ActorUdp;
 
-/// <summary>States of an outbound connection. <see cref="Protocol.HandshakeTable"/> has the transitions.</summary>
+/// <summary>The state of a connection that this node has dialed.</summary>
 public enum OutboundState : byte
 {
     /// <summary>Not opened yet.</summary>
