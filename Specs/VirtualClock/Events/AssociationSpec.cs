@@ -202,6 +202,24 @@ public sealed class AssociationSpec : IAsyncLifetime
         Assert.Equal("!server -server !server -server", client.Story);
     }
 
+    [Fact]
+    public async Task The_gate_stays_closed_if_a_new_link_takes_over()
+    {
+        // With this seed, the link ends right after the second error.
+        await using var network = new SimulatedNetwork(seed: 787741834, SimulatedTime.Virtual);
+        var client = await Witness.Start(network, "client", Tcp);
+        await Witness.Start(network, "server", Tcp);
+        await network.Crash("server");
+
+        for (var i = 0; i < 90; i++)
+        {
+            await network.AtOnce(() => client.InboxAt("server").Tell("order"));
+            await network.Advance(TimeSpan.FromSeconds(0.1));
+        }
+
+        Assert.Equal("!server -server !server -server", client.Story);
+    }
+
     [Theory]
     [InlineData(true, "", false)]
     [InlineData(false, "", false)]

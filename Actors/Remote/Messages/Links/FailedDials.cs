@@ -17,9 +17,6 @@ internal sealed class FailedDials(OutboundLink link, LocalNode local, Associatio
     // When the first message began to wait that no event has followed.
     private long _neededAt = Deadline.Never;
 
-    // Akka only dials again after retry-gate-closed-for. So messages before this time cause no further event.
-    private long _gatedUntil = long.MinValue;
-
     // The refusal that was too old for a lookup, so that the node was asked again.
     private MonotonicNanos? _askedAfter;
 
@@ -37,7 +34,9 @@ internal sealed class FailedDials(OutboundLink link, LocalNode local, Associatio
 
     public void OnMessageWaits(long since)
     {
-        if (since >= _gatedUntil)
+        // Akka only dials again after retry-gate-closed-for. So earlier messages cause no further event.
+        var isGated = since - departed.FailedDials.LeftAt(link.Peer) < local.Timeouts.Gate;
+        if (!isGated)
             _neededAt = Math.Min(_neededAt, since);
     }
 
@@ -52,14 +51,14 @@ internal sealed class FailedDials(OutboundLink link, LocalNode local, Associatio
             _neededAt = Deadline.Never;
         var hasFailed = givesUp || refusedAt?.Value >= _neededAt;
         if (hasFailed && _neededAt != Deadline.Never)
-            Publish(peers, now);
+            Publish(peers);
         while (_lookups.TryPeek(out var oldest) && IsLeftToNode(oldest.Since, now))
             _lookups.Dequeue();
         if (refusedAt is { } refused)
             EndLookups(refused, now);
     }
 
-    private void Publish(RemotePeer[] peers, MonotonicNanos now)
+    private void Publish(RemotePeer[] peers)
     {
         // Akka doesn't dial a node at once that has shut down.
         if (_neededAt - departed.LeftAt(link.Peer) < local.Timeouts.Gate)
@@ -72,7 +71,7 @@ internal sealed class FailedDials(OutboundLink link, LocalNode local, Associatio
             if (peer.Process is not null || !peer.HasWaiting || !TryPublish(peer.Address))
                 continue;
             _neededAt = Deadline.Never;
-            _gatedUntil = now.Value + local.Timeouts.Gate;
+            departed.FailedDials.Add(link.Peer);
         }
     }
 

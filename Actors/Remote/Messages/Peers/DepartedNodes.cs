@@ -13,9 +13,13 @@ internal sealed class DepartedNodes(LocalNode local)
 
     private readonly ConcurrentDictionary<PeerAddress, (long At, bool UsedTcp)> _left = new();
     private DepartedNodes? _announcedShutdowns;
+    private DepartedNodes? _failedDials;
 
     /// <summary>The same by the word of dialers. Anybody may claim a name, so it needs a second sign.</summary>
     public DepartedNodes AnnouncedShutdowns => LazyInitializer.EnsureInitialized(ref _announcedShutdowns, () => new(local));
+
+    /// <summary>The nodes for which the application was told that a dial has failed. That outlasts their links.</summary>
+    public DepartedNodes FailedDials => LazyInitializer.EnsureInitialized(ref _failedDials, () => new(local));
 
     public void Add(PeerAddress node, bool usedTcp = false)
     {
