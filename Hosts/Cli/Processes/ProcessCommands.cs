@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Threading.Channels;
 using ActorUdp.Cli.Console;
 
 namespace ActorUdp.Cli.Processes;
@@ -48,16 +49,21 @@ internal sealed class ProcessCommands
     /// <summary>Runs commands until stdin ends. Each begins when the previous one has ended or waits for something.</summary>
     public async Task RunAsync()
     {
-        using var commands = new StreamReader(System.Console.OpenStandardInput());
-        while (await ReadLineAsync(commands).ConfigureAwait(false) is { } line)
+        // The reader's own asynchronous method blocks a thread of the pool. On 2 cores, that would leave one for the work.
+        var lines = Channel.CreateUnbounded<string>();
+        new Thread(() => Read(lines.Writer)) { IsBackground = true, Name = "commands" }.Start();
+        await foreach (var line in lines.Reader.ReadAllAsync().ConfigureAwait(false))
             _ = AnswerAsync((JsonObject)JsonNode.Parse(line)!);
         await _ended.CancelAsync().ConfigureAwait(false);
     }
 
-    // The reader's own method blocks a thread of the pool. On 2 cores, that would leave one for the work that is measured.
-    private static Task<string?> ReadLineAsync(StreamReader commands) => Task.Factory.StartNew(
-        commands.ReadLine, CancellationToken.None,
-        TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously, TaskScheduler.Default);
+    private static void Read(ChannelWriter<string> lines)
+    {
+        using var commands = new StreamReader(System.Console.OpenStandardInput());
+        while (commands.ReadLine() is { } line)
+            lines.TryWrite(line);
+        lines.Complete();
+    }
 
     private async Task AnswerAsync(JsonObject command)
     {
