@@ -38,6 +38,7 @@ public sealed class LayoutSpec(Chromium chromium) : IClassFixture<Chromium>
     private static readonly int[] _widths = [390, 768, 1280];
 
     [BrowserFact]
+    [Trait("Runs", "Audit")]
     public async Task No_word_is_broken_and_each_stop_of_Tab_is_visible()
     {
         await using var shop = await Shop.Start("actor-udp.fast-failover = on", type: "customerAccounts");

@@ -43,6 +43,7 @@ public sealed class RandomValuesSpec(ITestOutputHelper output)
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Formats))]
     public async Task Values_of_many_types_arrive_as_they_were_sent(Format format)
     {

@@ -32,6 +32,7 @@ public sealed class OwnSerializerRandomSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(true, true, 9)]
     [InlineData(true, false, 3)]
     [InlineData(false, true, 1)]

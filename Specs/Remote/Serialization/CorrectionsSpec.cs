@@ -211,6 +211,7 @@ public sealed class CorrectionsSpec(DefaultFormatSpec.Shared shared) : IClassFix
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public void Generated_messages_arrive_alike_before_and_after_compiling_and_whenever_Akka_delivers_them()
     {
         var first = (int)SpecSeed.Value;

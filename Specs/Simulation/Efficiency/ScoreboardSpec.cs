@@ -9,6 +9,7 @@ namespace ActorUdp.Specs.Simulation.Efficiency;
 public class ScoreboardSpec
 {
     [Fact]
+    [Trait("Runs", "Audit")]
     public void On_drawn_paths_the_default_controller_does_what_TCP_does_in_its_place() =>
         AssertTargets("in-place-of-tcp", firstSeed: 1_000, seeds: 50);
 
