@@ -17,7 +17,8 @@ public sealed class SmallHeapsSpec(ITestOutputHelper output)
 {
     private const int LargestMessage = 64 << 20;
 
-    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(60);
+    // Only against hangs. One step sends more than a gigabyte, while other specs use the processors.
+    private static readonly TimeSpan _timeLimit = TimeSpan.FromSeconds(150);
 
     // Longer than a node waits for the rest of a message whose memory others need.
     private static readonly TimeSpan _pause = TimeSpan.FromSeconds(8);
