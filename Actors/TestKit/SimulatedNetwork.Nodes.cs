@@ -347,7 +347,10 @@ public sealed partial class SimulatedNetwork
         ThrowIfTestIsMistaken();
         await End(Nodes).ConfigureAwait(false);
 
-        // Code that was still running may have failed because the nodes have ended.
+        // Code that was still running may fail because the nodes have ended. A system ends on a thread outside the simulation,
+        // so the turns that follow from that may still be queued.
+        if (Time == SimulatedTime.Virtual)
+            await _time.Advance(TimeSpan.Zero).ConfigureAwait(false);
         _ = TakeMistakeOfTest();
         if (Errors is { Count: > 0 } errors)
         {

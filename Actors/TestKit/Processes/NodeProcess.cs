@@ -109,7 +109,10 @@ internal sealed class NodeProcess
         Ending += Abort;
         if (EndsWithSystem)
             System!.WhenTerminated.ContinueWith(_ => Abort(), TaskScheduler.Default);
-        _time.Alone(() => Post(() => CallAsync().ContinueWith(Finish, TaskScheduler.Default)));
+
+        // In the turn in which the code ends. On another thread, its failure could be noted after the test has looked for one.
+        _time.Alone(() => Post(() => CallAsync().ContinueWith(
+            Finish, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default)));
         return result.Task;
 
         async Task CallAsync()
