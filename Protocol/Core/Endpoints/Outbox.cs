@@ -167,6 +167,23 @@ internal abstract class Outbox<T>(int lanes)
     /// <summary>Closes the outbox if nothing waits.</summary>
     public bool TryClose() => !HasWaiting && Owner.Checked(_arrivals).TryClose();
 
+    /// <summary>
+    /// Runs code that takes messages out of a lane, and pauses it until they return. In between, the lane would look empty to
+    /// other threads, and their messages would overtake.
+    /// </summary>
+    protected void KeepBacklog(int lane, Action action)
+    {
+        Interlocked.Increment(ref _counts[lane]);
+        try
+        {
+            action();
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _counts[lane]);
+        }
+    }
+
     /// <summary>Asks for a turn of the owner. Any thread.</summary>
     protected abstract void Wake();
 

@@ -349,7 +349,7 @@ internal sealed class OverflowQueue(
     }
 
     /// <summary>Lets another thread replace each record of a lane. Later ones wait behind them.</summary>
-    private void Rework(int lane, Func<Waiting<OutboundWireRecord>, OutboundWireRecord> replace)
+    private void Rework(int lane, Func<Waiting<OutboundWireRecord>, OutboundWireRecord> replace) => KeepBacklog(lane, () =>
     {
         var records = Remove(waiting => waiting.Lane == lane);
         SystemMessages -= records.Count(waiting => waiting.Message.IsSystemMessage);
@@ -367,7 +367,7 @@ internal sealed class OverflowQueue(
                 yield return waiting with { Message = replace(waiting) };
             }
         }
-    }
+    });
 
     // A flow only leads to its own process.
     private ProcessWay WayOf(in OutboundWireRecord record) =>
