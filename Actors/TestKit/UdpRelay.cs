@@ -42,6 +42,7 @@ public sealed class UdpRelay : IDisposable, IDeadlineTarget
     // Datagrams that are received together count as sent at the same time, so that they arrive together.
     private MonotonicNanos? _now;
     private long _receivedBytes;
+    private long _receivedDatagrams;
 
     /// <summary>Starts a relay that loses nothing.</summary>
     /// <param name="node">The address that the node listens on. Null: it is set later.</param>
@@ -60,7 +61,8 @@ public sealed class UdpRelay : IDisposable, IDeadlineTarget
             Change(_toNode, change);
             Change(_fromNode, change);
         });
-        _thread = new EndpointThread(_clock, IdleStrategyKind.Blocking, "udp-relay", new TrafficLevel(() => _receivedBytes));
+        var traffic = new TrafficLevel(() => (_receivedBytes, _receivedDatagrams));
+        _thread = new EndpointThread(_clock, IdleStrategyKind.Blocking, "udp-relay", traffic);
         _deadline = new DeadlineTimer.Deadline(_thread.Timer, this);
         _buffers = new SocketBuffers(SocketBuffer, SocketBuffer, Clamped: null, _thread.Poller);
         try
@@ -165,6 +167,7 @@ public sealed class UdpRelay : IDisposable, IDeadlineTarget
         lock (_lock)
         {
             _receivedBytes += datagram.Length;
+            _receivedDatagrams++;
             var now = _now ??= _clock.Now;
             var link = client is null ? _toNode : _fromNode;
             if (client is null)

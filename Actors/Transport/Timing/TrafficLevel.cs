@@ -1,13 +1,17 @@
 namespace ActorUdp.Timing;
 
 /// <summary>
-/// Decides whether a node has so much traffic that its thread should gather work, instead of reacting at once. Not thread-safe.
+/// Decides whether a node has so much traffic that its thread should gather work, instead of reacting at once. Reacting at once
+/// saves a short, fixed time, and interrupts another thread. That only pays for small messages at a low rate. Not thread-safe.
 /// </summary>
-/// <param name="traffic">Counts the node's bytes, and <see cref="BytesOfMessage"/> for each delivered message.</param>
-internal sealed class TrafficLevel(Func<long> traffic)
+/// <param name="traffic">Counts the bytes that the node has sent and received, and the messages that it has delivered.</param>
+internal sealed class TrafficLevel(Func<(long Bytes, long Messages)> traffic)
 {
-    /// <summary>The shortest time over which the traffic is measured, in nanoseconds. It spans several bursts.</summary>
-    public const long Interval = 8_000_000;
+    /// <summary>The shortest time over which the rate is measured, in nanoseconds. It spans several bursts.</summary>
+    public const long RateInterval = 8_000_000;
+
+    /// <summary>The same for the size of messages. It spans the pauses between them.</summary>
+    public const long SizeInterval = 1_000_000_000;
 
     /// <summary>Delivering a message takes about as long as serializing so many bytes.</summary>
     public const long BytesOfMessage = 256;
@@ -18,23 +22,46 @@ internal sealed class TrafficLevel(Func<long> traffic)
     /// </summary>
     public const long HighRate = 8_000_000;
 
-    private long _since;
-    private long _counted;
+    /// <summary>
+    /// With more bytes for each delivered message, the traffic is high at any rate. Such messages take much longer than a
+    /// wake-up, and the acknowledgement of each of their parts would interrupt another thread.
+    /// </summary>
+    public const long LargeMessage = 16 << 10;
+
+    private Count _forRate;
+    private Count _forSize;
 
     public bool IsHigh { get; private set; }
+
+    /// <summary>Whether the average message is large. The traffic is then high, too.</summary>
+    public bool HasLargeMessages { get; private set; }
 
     /// <summary>The thread is about to look for work.</summary>
     /// <param name="now">Nanoseconds on the transport's clock.</param>
     /// <returns>Whether <see cref="IsHigh"/> has changed.</returns>
     public bool OnRound(long now)
     {
-        if (now - _since < Interval)
+        if (now - _forRate.Time < RateInterval)
             return false;
+        var (bytes, messages) = traffic();
+        var total = new Count(now, bytes, messages);
+        if (now - _forSize.Time >= SizeInterval)
+        {
+            HasLargeMessages = total.Since(_forSize).HasLargeMessages;
+            _forSize = total;
+        }
         var wasHigh = IsHigh;
-        var total = traffic();
-        IsHigh = total - _counted > HighRate * ((now - _since) / 1e9);
-        _counted = total;
-        _since = now;
+        IsHigh = total.Since(_forRate).HasHighRate || HasLargeMessages;
+        _forRate = total;
         return IsHigh != wasHigh;
+    }
+
+    private readonly record struct Count(long Time, long Bytes, long Messages)
+    {
+        public bool HasHighRate => Bytes + (Messages * BytesOfMessage) > HighRate * (Time / 1e9);
+
+        public bool HasLargeMessages => Bytes > Math.Max(1, Messages) * LargeMessage;
+
+        public Count Since(Count earlier) => new(Time - earlier.Time, Bytes - earlier.Bytes, Messages - earlier.Messages);
     }
 }

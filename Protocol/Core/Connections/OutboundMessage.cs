@@ -23,6 +23,9 @@ internal readonly ref struct OutboundMessage
     /// </summary>
     public ReadOnlyMemory<byte> OwnedBody { get; init; }
 
+    /// <summary>The size of all parts, in bytes.</summary>
+    public long Length => (long)Head.Length + Body.Length + OwnedBody.Length;
+
     /// <summary>
     /// The <see cref="OutboundConnection.Epoch"/> that the message was made for; 0: any connection may carry it. A message needs
     /// one if it is only valid on one connection, for example because it uses numbers agreed on there.

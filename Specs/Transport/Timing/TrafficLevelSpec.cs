@@ -8,7 +8,7 @@ public sealed class TrafficLevelSpec
 {
     private const long Second = 1_000_000_000;
 
-    private long _traffic;
+    private (long Bytes, long Messages) _traffic;
     private long _now;
 
     [Theory]
@@ -16,6 +16,7 @@ public sealed class TrafficLevelSpec
     [InlineData(100_000, 200, true)]
     [InlineData(2_000, 13_000, true)]
     [InlineData(20, 13_000, false)]
+    [InlineData(20, 50_000, true)]
     public void Many_messages_or_large_ones_are_high_traffic(int perSecond, int bytes, bool isHigh)
     {
         var level = new TrafficLevel(() => _traffic);
@@ -33,6 +34,35 @@ public sealed class TrafficLevelSpec
         Receive(level, perSecond: 100_000, bytes: 200);
 
         Assert.True(level.OnRound(_now + Second));
+        Assert.False(level.IsHigh);
+    }
+
+    [Fact]
+    public void Large_messages_stay_high_traffic_in_the_pauses_between_them()
+    {
+        var level = new TrafficLevel(() => _traffic);
+        Receive(level, perSecond: 20, bytes: 50_000);
+
+        for (var i = 0; i < 100; i++)
+        {
+            _traffic = (_traffic.Bytes + 50_000, _traffic.Messages + 1);
+            Assert.False(level.OnRound(_now += Second / 40));
+            Assert.False(level.OnRound(_now += Second / 40));
+        }
+
+        Assert.True(level.HasLargeMessages);
+    }
+
+    [Fact]
+    public void A_few_large_messages_among_many_small_ones_are_low_traffic()
+    {
+        var level = new TrafficLevel(() => _traffic);
+        Receive(level, perSecond: 20, bytes: 50_000);
+
+        _traffic = (_traffic.Bytes + (20 * 50_000), _traffic.Messages + 20);
+        Receive(level, perSecond: 1_000, bytes: 200);
+
+        Assert.False(level.HasLargeMessages);
         Assert.False(level.IsHigh);
     }
 
@@ -66,7 +96,7 @@ public sealed class TrafficLevelSpec
         for (var i = 0; i < perSecond; i++)
         {
             _now += Second / perSecond;
-            _traffic += bytes + TrafficLevel.BytesOfMessage;
+            _traffic = (_traffic.Bytes + bytes, _traffic.Messages + 1);
             changes += level.OnRound(_now) ? 1 : 0;
         }
         return changes;

@@ -306,7 +306,8 @@ internal sealed class InboundPeer : Origin, IAkkaReceiver
     private bool Wake(int id)
     {
         var lane = _lanes[id]!;
-        if (Link.Connection.HasBegunMessage(id) && lane.TryScheduleLater())
+        var isWorthGathering = Link.Connection.HasBegunMessage(id) || EndpointThread.HasLargeMessages;
+        if (isWorthGathering && lane.TryScheduleLater())
             return false;
         lane.Schedule();
         return true;

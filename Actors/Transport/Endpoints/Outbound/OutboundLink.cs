@@ -212,7 +212,7 @@ internal sealed class OutboundLink : EndpointLink
 
         // Only the first message wakes the sender. If that one waits for others, a control message must end the wait.
         var wakes = isFirst
-            ? !TryGather(message.Lane, result)
+            ? !TryGather(message, result)
             : message.Lane == LaneIds.Control && _gathering is { IsWaiting: true };
         if (wakes)
             WakeToSend();
@@ -375,11 +375,13 @@ internal sealed class OutboundLink : EndpointLink
         Services.Events.RunAlways(_removed.SetResult);
     }
 
-    private bool TryGather(int lane, SendResult result)
+    private bool TryGather(in OutboundMessage message, SendResult result)
     {
         if (_gathering is null || result != SendResult.Accepted)
             return false;
-        return lane >= LaneIds.FirstOrdinary && !Connection.IsHigh(lane) && _gathering.TryWait();
+        if (message.Lane < LaneIds.FirstOrdinary || Connection.IsHigh(message.Lane))
+            return false;
+        return _gathering.TryWait(message.Length);
     }
 
     private NumberedConnection NewConnection()

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using ActorUdp.Protocol;
+using ActorUdp.Sockets;
 using ActorUdp.Timing;
 
 namespace ActorUdp.Endpoints;
@@ -34,9 +35,13 @@ internal sealed class SendGathering(EndpointLink link) : IThreadPoolWorkItem
     public bool IsWaiting => Volatile.Read(ref _isQueued) != 0;
 
     /// <summary>Called after a message was queued for a sender that rests.</summary>
+    /// <param name="bytes">The size of that message.</param>
     /// <returns>False if the caller must wake the sender.</returns>
-    public bool TryWait()
+    public bool TryWait(long bytes)
     {
+        // Two such messages don't fit into one batch, so waiting would save no system call.
+        if (2 * bytes > IDatagramSocket.MaximumBatch)
+            return false;
         if (!Thread.CurrentThread.IsThreadPoolThread || !IsPoolBusy())
             return false;
         _limit.Move(link.Services.Clock.Now.Plus(MaximumWait));

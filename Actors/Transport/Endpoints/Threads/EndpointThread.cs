@@ -122,6 +122,9 @@ internal sealed class EndpointThread : IDisposable
     /// <summary>Whether the caller runs on a thread of a transport, so that peers wait for it.</summary>
     public static bool IsCurrent => _caller.Role is Role.Own or Role.Moving;
 
+    /// <summary>Whether the caller runs on a thread of a transport whose average message is large.</summary>
+    public static bool HasLargeMessages => IsCurrent && _caller.Thread!._traffic is { HasLargeMessages: true };
+
     public string Name => _thread.Name!;
 
     /// <summary>For how many nanoseconds the thread has had work. That includes waiting for a processor.</summary>

@@ -95,8 +95,8 @@ internal sealed class EndpointThreads : IDisposable
             NameOf("actor-udp", index),
             services.Remoting is null ? null : new TrafficLevel(() => TrafficOf(services.Counters)));
 
-    private static long TrafficOf(TransportCounters counters) =>
-        counters.BytesSent + counters.BytesReceived + (counters.MessagesDelivered * TrafficLevel.BytesOfMessage);
+    private static (long Bytes, long Messages) TrafficOf(TransportCounters counters) =>
+        (counters.BytesSent + counters.BytesReceived, counters.MessagesDelivered);
 
     private static string NameOf(string first, int index) => index > 0 ? $"{first}-{index + 1}" : first;
 
