@@ -61,6 +61,7 @@ public sealed class BrowserSpec(Chromium chromium) : IClassFixture<Chromium>
     }
 
     [BrowserFact]
+    [Trait("Runs", "Audit")]
     public async Task Shows_two_hundred_peers_on_a_phone()
     {
         const int Count = 200;

@@ -157,6 +157,7 @@ public sealed partial class PackageSpec(PackageSpec.Feed feed) : IClassFixture<P
     }
 
     [Fact]
+    [Trait("Runs", "Audit")]
     public async Task The_spec_of_the_guide_passes()
     {
         var guide = File.ReadAllText(Path.Combine(Readme.Repository, "docs", "guide", "test.md")).ReplaceLineEndings("\n");

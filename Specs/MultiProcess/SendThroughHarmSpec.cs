@@ -29,6 +29,7 @@ public sealed class SendThroughHarmSpec
     }
 
     [Fact]
+    [Trait("Runs", "Audit")]
     public async Task A_file_arrives_identical()
     {
         using var folder = new TempFolder();

@@ -114,6 +114,7 @@ public sealed class DepthSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData(Format.Hyperion, 200_000, 0, "Tangle.*50,000")]
     [InlineData(Format.AkkasHyperion, 200_000, 0, "Tangle.*50,000")]
     [InlineData(Format.AkkasHyperion, 10_000, 20_000, "Tangle")]

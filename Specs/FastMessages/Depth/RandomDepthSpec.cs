@@ -19,6 +19,7 @@ public sealed class RandomDepthSpec
     private const int Levels = 5;
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData(Format.Json, 64)]
     [InlineData(Format.Fast, 499)]
     [InlineData(Format.Hyperion, 50_000)]

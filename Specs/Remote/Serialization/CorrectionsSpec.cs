@@ -37,6 +37,7 @@ public sealed class CorrectionsSpec(DefaultFormatSpec.Shared shared) : IClassFix
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [MemberData(nameof(Kinds))]
     public void Compiled_code_delivers_the_same(string kind)
     {

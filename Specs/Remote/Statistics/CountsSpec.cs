@@ -221,6 +221,7 @@ public sealed class CountsSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public void Sampled_answers_beside_exact_refusals_only_look_like_failing_requests_if_they_are()
     {
         // After each burst, the samples of answers stay rare for some seconds.

@@ -14,6 +14,7 @@ public class ScoreboardSpec
         AssertTargets("in-place-of-tcp", firstSeed: 1_000, seeds: 50);
 
     [Theory]
+    [Trait("Runs", "Audit")]
     [InlineData("starved")]
     [InlineData("jitter")]
     [InlineData("ack-bunches")]

@@ -50,6 +50,7 @@ public sealed class LeavingSpec : NetworkSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task A_singleton_with_a_longer_margin_than_the_cluster_keeps_it()
     {
         await using var shop = new ShopCluster(seed: 1, ShopCluster.On + AkkasTimes.Settings) { SingletonMargin = S(90) };

@@ -28,6 +28,7 @@ public sealed class RefusedOptionsSpec
 
     [Theory]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     [InlineData("on")]
     [InlineData("off")]
     public async Task Nodes_use_UDP_without_each_single_option(string batches)

@@ -138,6 +138,7 @@ public sealed class StreamFaultSpec : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task A_node_receives_64_streams_of_a_host_and_256_together()
     {
         await using var network = new SimulatedNetwork();

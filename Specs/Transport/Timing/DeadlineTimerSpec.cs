@@ -63,6 +63,7 @@ public sealed class DeadlineTimerSpec : IDisposable
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public void A_deadline_that_moves_while_its_earlier_entry_is_due_is_kept()
     {
         // Without the memory barriers of the timer, a deadline is lost within a thousand rounds.

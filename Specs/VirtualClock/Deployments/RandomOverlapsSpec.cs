@@ -18,6 +18,7 @@ public sealed class RandomOverlapsSpec(ITestOutputHelper output)
     ];
 
     [Fact]
+    [Trait("Runs", "Audit")]
     public async Task Nothing_runs_twice_no_guaranteed_request_is_lost_and_Akka_alone_is_no_better()
     {
         List<string> faults = [];

@@ -19,6 +19,7 @@ public sealed class ComparisonSpec
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task Fast_failover_is_better_after_a_crash_and_each_HTTP_request_counts_once()
     {
         var result = await FaultComparison.Run(

@@ -68,6 +68,7 @@ public sealed class NodeKindsSpec : NetworkSpec
     [Theory]
     [MemberData(nameof(Kinds))]
     [Trait("Category", "Slow")]
+    [Trait("Runs", "Audit")]
     public async Task A_search_causes_faults_and_its_seeds_repeat(string kind)
     {
         var warnings = await FaultSearch.RunThorough(seeds: 1, test: async network =>
