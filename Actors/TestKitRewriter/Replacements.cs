@@ -73,7 +73,15 @@ internal sealed class Replacements
     };
 
     private static string KeyOf(string type, string method, IEnumerable<TypeReference> parameters) =>
-        $"{type}.{method}({string.Join(',', parameters.Select(one => one.IsGenericParameter ? "T" : one.Name))})";
+        $"{type}.{method}({string.Join(',', parameters.Select(KeyOf))})";
+
+    // The overloads of Task.Run only differ in the result of their function.
+    private static string KeyOf(TypeReference parameter) => parameter switch
+    {
+        { IsGenericParameter: true } => "T",
+        GenericInstanceType { Name: "Func`1" } function => $"Func<{KeyOf(function.GenericArguments[0])}>",
+        _ => parameter.Name,
+    };
 
     // The replacement couldn't load such a library.
     private bool IsTooOld(TypeReference type) => type.Resolve()?.Module.Assembly.Name is { } used

@@ -190,6 +190,13 @@ internal sealed class Turns : IDisposable
         }
     }
 
+    /// <summary>Makes turns of the tasks that have been started or continued so far.</summary>
+    public void CollectNow()
+    {
+        lock (_lock)
+            Collect();
+    }
+
     /// <summary>Runs a continuation when a condition holds. That is checked whenever no other work is left.</summary>
     public void ContinueWhen(Func<bool> isDue, Action continuation)
     {

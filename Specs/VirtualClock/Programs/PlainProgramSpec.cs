@@ -107,6 +107,16 @@ public sealed class PlainProgramSpec : NetworkSpec
         Assert.Equal("a", await Until(Desk.AskAsync((await Network.Restart("a")).System)));
     }
 
+    [Fact]
+    public async Task Its_tasks_take_turns_although_its_entry_point_blocks()
+    {
+        var node = Start("text", "tasks");
+
+        await MembersUp(1);
+
+        Assert.True(node.IsRunning);
+    }
+
     [Theory]
     [InlineData("none", "", "has ended with code 2, before it called ActorSystem.Create")]
     [InlineData("text", "second-system", "creates a second actor system")]

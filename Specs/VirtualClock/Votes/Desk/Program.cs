@@ -93,6 +93,27 @@ switch (args.ElementAtOrDefault(1))
     case "second-system":
         await ActorSystem.Create("polls", Desk.Hocon).WhenTerminated;
         break;
+    case "tasks":
+        // Only a turn of the simulation has a context. Each line uses another overload.
+        List<SynchronizationContext?> contexts = [];
+        Task[] tasks =
+        [
+            Task.Run(() => contexts.Add(SynchronizationContext.Current)),
+            Task.Run(() => Note(0)),
+            Task.Run(() => Note(Task.CompletedTask), CancellationToken.None),
+            Task.Run(() => Note(Task.FromResult(0))),
+        ];
+        Task.WaitAll(tasks);
+        if (contexts.Count(context => context is not null) < tasks.Length)
+            return 1;
+        await system.WhenTerminated;
+        break;
+
+        T Note<T>(T result)
+        {
+            contexts.Add(SynchronizationContext.Current);
+            return result;
+        }
     case "line-in-task":
         await Task.Run(Console.ReadLine);
         break;
