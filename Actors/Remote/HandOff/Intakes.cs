@@ -29,7 +29,7 @@ internal sealed class Intakes(LossReports reports, bool mayPause)
                 _intakes[actor] = intake = (new(_trees, actor), new(actor), new(actor));
             intake.Rule.Look(until, intake.Pause.IsOn, now);
             if (intake.Rule.DropsStash)
-                intake.Requests.Drop(count => Report(actor, parent, count));
+                intake.Requests.Drop(intake.Rule.HasStepsElsewhere, count => Report(actor, parent, count));
             if (mayPause && intake.Rule.Pauses)
                 intake.Pause.Continue();
             else

@@ -14,11 +14,7 @@ internal sealed class WaitingRequests
     public WaitingRequests(IActorRef actor)
     {
         _actor = actor;
-        RunIn(actor, cell =>
-        {
-            var waiting = ActorInternals.StashedBy(cell).SelectMany(stash => stash).Concat(ActorInternals.MailOf(cell));
-            _messages.UnionWith(waiting.Where(IsRequest).Select(envelope => envelope.Message));
-        });
+        RunIn(actor, cell => _messages.UnionWith(WaitingAt(cell).Where(IsRequest).Select(envelope => envelope.Message)));
     }
 
     /// <summary>Does work on an actor's thread, between two of its messages.</summary>
@@ -29,9 +25,13 @@ internal sealed class WaitingRequests
     }
 
     /// <summary>Makes dead letters of those that are in a stash now.</summary>
+    /// <param name="hasStepsElsewhere">Whether jobs are known to have further steps outside the actor's own messages.</param>
     /// <param name="onDropped">Gets their number, unless there were none.</param>
-    public void Drop(Action<int> onDropped) => RunIn(_actor, cell =>
+    public void Drop(bool hasStepsElsewhere, Action<int> onDropped) => RunIn(_actor, cell =>
     {
+        // No job depends on these answers, so giving up requests would save none.
+        if (!hasStepsElsewhere && HasOnlyGotAnswersOfStorage(cell))
+            return;
         List<Envelope> dropped = [.. ActorInternals.StashedBy(cell).SelectMany(TakeFrom)];
         var letters = cell.System.DeadLetters;
         foreach (var envelope in dropped)
@@ -42,13 +42,25 @@ internal sealed class WaitingRequests
 
     private static IActorRef? SenderOf(Envelope envelope) => TracedSender.Remove(envelope.Sender);
 
+    private static IEnumerable<Envelope> WaitingAt(ActorCell cell) =>
+        ActorInternals.StashedBy(cell).SelectMany(stash => stash).Concat(ActorInternals.MailOf(cell));
+
+    /// <summary>Whether other messages than the requests wait, and all are answers such as <c>SaveSnapshotSuccess</c>.</summary>
+    private bool HasOnlyGotAnswersOfStorage(ActorCell cell)
+    {
+        List<Envelope> others = [.. WaitingAt(cell).Where(envelope => !IsOriginalRequest(envelope))];
+        return others.Count > 0 && others.TrueForAll(other => other.Message.GetType().Namespace == AkkaEntry.Persistence);
+    }
+
+    private bool IsOriginalRequest(Envelope envelope) => _messages.Contains(envelope.Message) && IsRequest(envelope);
+
     private List<Envelope> TakeFrom(LinkedList<Envelope> stash)
     {
         List<Envelope> taken = [];
         for (var node = stash.First; node is not null;)
         {
             var next = node.Next;
-            if (_messages.Contains(node.Value.Message) && IsRequest(node.Value))
+            if (IsOriginalRequest(node.Value))
             {
                 taken.Add(node.Value);
                 stash.Remove(node);

@@ -30,6 +30,12 @@ internal sealed class Intake<TActor>(ActorTrees<TActor> trees, TActor entity)
     /// <summary>Whether the requests in its stash must be given up now.</summary>
     public bool DropsStash { get; private set; }
 
+    /// <summary>
+    /// Whether further steps were seen outside its own messages: at a descendant, or in a timer. If not, what looks like steps
+    /// may be the answers about its snapshots. Only the actor's own thread can tell that.
+    /// </summary>
+    public bool HasStepsElsewhere { get; private set; }
+
     /// <summary>Whether it must not go on after its present write.</summary>
     public bool Pauses { get; private set; }
 
@@ -110,6 +116,7 @@ internal sealed class Intake<TActor>(ActorTrees<TActor> trees, TActor entity)
         _mostWork = Math.Max(_mostWork, work);
         _hadOwnWork ??= own.HasOwnWork;
         var hasNewTimer = own.HasOwnWork && _hadOwnWork == false;
+        HasStepsElsewhere |= hasNewTimer || Descendants().Any();
         var ended = _mostWork - work;
         return _begun > ended || hasNewTimer || Descendants().Any(pace => pace.Last.Backlog > 0);
     }
