@@ -1,3 +1,5 @@
+using Akka.Cluster;
+
 namespace ActorUdp.Specs.Remote.Joining;
 
 /// <summary>The first seed node starts beside a running cluster, and must not start a second one.</summary>
@@ -29,13 +31,15 @@ public sealed class AllPairsSpec : SeedNodesSpec
             var (first, running, name) = (pair.Node, pair.Cluster.Node.Address, $"{pair.Kind} beside {pair.Cluster.Kind}");
             var (warnings, canJoin) = (JoinAsFirst(first, running), Fit(pair.Kind, pair.Cluster.Kind));
 
+            // A node that joins learns of the members one by one, so it may first see only itself. But it isn't Up then.
+            bool IsUp() => Cluster.Get(first.System).SelfMember.Status == MemberStatus.Up;
             await Eventually.Holds(
-                () => MembersOf(first) is [_, ..]
+                () => MembersOf(first).Contains(running) || IsUp()
                     || (!canJoin && warnings.Any(line => line.StartsWith(Waits, StringComparison.Ordinal))),
                 () => $"{name} has no result:\n{string.Join('\n', warnings)}");
 
             Assert.True(
-                MembersOf(first) is [] || MembersOf(first).Contains(running),
+                !IsUp() || MembersOf(first).Contains(running),
                 $"{name} has started a second cluster:\n{string.Join('\n', warnings)}");
         }));
     }

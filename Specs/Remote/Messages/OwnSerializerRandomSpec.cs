@@ -68,7 +68,9 @@ public sealed class OwnSerializerRandomSpec
         for (var inbox = 0; inbox < inboxes.Length; inbox++)
         {
             Label[] sent = [.. plans.SelectMany(plan => plan).Where(step => step.Recipient == inbox).Select(step => step.Label)];
-            var arrived = inboxes[inbox].ReceiveN(sent.Length, _timeout).Select(LabelOf);
+
+            // The limit is for each message, because a probe takes them slowly from a busy thread pool.
+            Label[] arrived = [.. sent.Select(_ => LabelOf(inboxes[inbox].ExpectMsg<object>(_timeout)))];
             Assert.Equal(sent, arrived.OrderBy(label => label.Sender));
         }
         Assert.Equal((0, 0), (writing.Overlaps, reading.Overlaps));

@@ -20,13 +20,8 @@ public sealed class UnusablePathSpec
         var rejections = b.Events<DialerRejected>();
         var channel = a.Open(b, "orders");
 
-        // Several dials, with a pause of four seconds after each.
-        var hasAccepted = false;
-        for (var i = 0; i < 3; i++)
-        {
-            hasAccepted |= channel.TrySend("hello"u8) == SendResult.Accepted;
-            await rejections.Next();
-        }
+        var hasAccepted = channel.TrySend("hello"u8) == SendResult.Accepted;
+        await rejections.Next();
         Assert.Equal(
             $"{b.Address} rejected the connection ({reason}). Its answer: \"{text}\".", (await log.Next()).Message.ToString());
 
@@ -36,6 +31,13 @@ public sealed class UnusablePathSpec
             Assert.Equal(
                 $"{b.Address} refuses the connection. Messages that may be lost, because it hasn't confirmed them: 1.",
                 (await log.Next()).Message.ToString());
+        }
+
+        // Further dials, with a pause of four seconds before each.
+        for (var i = 0; i < 2; i++)
+        {
+            channel.TrySend("hello"u8);
+            await rejections.Next();
         }
         log.AssertNoMore();
         Assert.False(a.Udp.Peers().Single().UsesTcp);
