@@ -66,29 +66,27 @@ internal static class TaskCalls
 [Replaces(typeof(Task))]
 internal static class RunCalls
 {
-    public static Task Run(Action action) => AsTurn(Task.Run(action));
+    public static Task Run(Action action) => AsTurn(() => Task.Run(action));
 
-    public static Task Run(Action action, CancellationToken token) => AsTurn(Task.Run(action, token));
+    public static Task Run(Action action, CancellationToken token) => AsTurn(() => Task.Run(action, token));
 
-    public static Task Run(Func<Task?> function) => AsTurn(Task.Run(function));
+    public static Task Run(Func<Task?> function) => AsTurn(() => Task.Run(function));
 
-    public static Task Run(Func<Task?> function, CancellationToken token) => AsTurn(Task.Run(function, token));
+    public static Task Run(Func<Task?> function, CancellationToken token) => AsTurn(() => Task.Run(function, token));
 
-    public static Task<T> Run<T>(Func<T> function) => AsTurn(Task.Run(function));
+    public static Task<T> Run<T>(Func<T> function) => AsTurn(() => Task.Run(function));
 
-    public static Task<T> Run<T>(Func<T> function, CancellationToken token) => AsTurn(Task.Run(function, token));
+    public static Task<T> Run<T>(Func<T> function, CancellationToken token) => AsTurn(() => Task.Run(function, token));
 
-    public static Task<T> Run<T>(Func<Task<T>?> function) => AsTurn(Task.Run(function));
+    public static Task<T> Run<T>(Func<Task<T>?> function) => AsTurn(() => Task.Run(function));
 
-    public static Task<T> Run<T>(Func<Task<T>?> function, CancellationToken token) => AsTurn(Task.Run(function, token));
+    public static Task<T> Run<T>(Func<Task<T>?> function, CancellationToken token) => AsTurn(() => Task.Run(function, token));
 
     // An actor that waits for its task keeps the turn, so it must still be able to run that task itself.
-    private static T AsTurn<T>(T task)
-    {
-        if (SynchronizationContext.Current is TurnContext context && context.IsWaitNotificationRequired())
-            Turns.Simulating?.CollectNow();
-        return task;
-    }
+    private static T AsTurn<T>(Func<T> start) =>
+        SynchronizationContext.Current is TurnContext context && context.IsWaitNotificationRequired()
+            ? context.StartTask(start)
+            : start();
 }
 
 [Replaces(typeof(CancellationTokenSource))]

@@ -10,7 +10,6 @@ namespace ActorUdp.TestKit.Time;
 internal class TurnContext : SynchronizationContext, IDisposable
 {
     private readonly SynchronizationContext? _previous = Current;
-    private readonly Turns _turns;
     private readonly NodeProcess? _process;
 
     /// <param name="turns">Runs the continuations.</param>
@@ -18,11 +17,13 @@ internal class TurnContext : SynchronizationContext, IDisposable
     /// <param name="process">The process whose code runs, if any. It gets all continuations.</param>
     public TurnContext(Turns turns, bool yields, NodeProcess? process = null)
     {
-        (_turns, _process) = (turns, process);
+        (Turns, _process) = (turns, process);
         if (yields)
             SetWaitNotificationRequired();
         SetSynchronizationContext(this);
     }
+
+    protected Turns Turns { get; }
 
     public override void Post(SendOrPostCallback d, object? state)
     {
@@ -30,7 +31,7 @@ internal class TurnContext : SynchronizationContext, IDisposable
         if (_process is not null)
             _process.Post(() => d(state), isOfLibrary);
         else if (isOfLibrary)
-            _turns.Continue(() => d(state));
+            Turns.Continue(() => d(state));
         else if (_previous is not null)
             _previous.Post(d, state);
         else
@@ -57,8 +58,11 @@ internal class TurnContext : SynchronizationContext, IDisposable
         }
     }
 
+    /// <summary>Starts a task, and makes a turn of it at once.</summary>
+    public virtual T StartTask<T>(Func<T> start) => Turns.StartTask(start);
+
     public void Dispose() => SetSynchronizationContext(_previous);
 
     /// <summary>Lets other code run while this thread waits for a task.</summary>
-    protected virtual void Yield(Func<bool> until) => _turns.Yield(until);
+    protected virtual void Yield(Func<bool> until) => Turns.Yield(until);
 }

@@ -190,11 +190,37 @@ internal sealed class Turns : IDisposable
         }
     }
 
-    /// <summary>Makes turns of the tasks that have been started or continued so far.</summary>
-    public void CollectNow()
+    /// <summary>Starts a task, and makes a turn of it at once.</summary>
+    /// <param name="start">Starts the task.</param>
+    /// <param name="post">Gets the work of the task, and runs it in a later turn. Null: it is routed like other work.</param>
+    public T StartTask<T>(Func<T> start, Action<object>? post = null)
     {
         lock (_lock)
+        {
             Collect();
+            var task = start();
+            Collect(post);
+            return task;
+        }
+    }
+
+    /// <summary>
+    /// Waits until the borrower of this turn has returned it, or has blocked for so long that others may run beside it.
+    /// </summary>
+    public bool WaitUnlessBlocked(Thread borrower, SemaphoreSlim returned)
+    {
+        var blocked = TimeSpan.Zero;
+        while (!returned.Wait(_watchInterval))
+        {
+            // The sum counts, because a loop may sleep only briefly each time.
+            blocked += IsBlocked(borrower) ? _watchInterval : TimeSpan.Zero;
+            lock (_lock)
+            {
+                if (TryGiveUpOrder(blocked))
+                    return false;
+            }
+        }
+        return true;
     }
 
     /// <summary>Runs a continuation when a condition holds. That is checked whenever no other work is left.</summary>
@@ -296,7 +322,7 @@ internal sealed class Turns : IDisposable
             while (_awaited is not null)
             {
                 Monitor.Wait(_lock, _watchInterval);
-                if (_running == 0 || TryGiveUpOrder())
+                if (_running == 0 || TryGiveUpOrder(_blockedFor))
                     CheckAwaited();
             }
         }
@@ -340,7 +366,7 @@ internal sealed class Turns : IDisposable
         {
             _running++;
             new Thread(() => Enter(RunOthers, end: Return)) { IsBackground = true }.UnsafeStart();
-            while (!hasReturned && !(TryGiveUpOrder() && IsOver()))
+            while (!hasReturned && !(TryGiveUpOrder(_blockedFor) && IsOver()))
                 Monitor.Wait(_lock, _watchInterval);
         }
 
@@ -460,31 +486,32 @@ internal sealed class Turns : IDisposable
     }
 
     // The lock is held.
-    private void Collect()
+    private void Collect(Action<object>? post = null)
     {
         foreach (var local in _locals)
         {
             while (local.Take() is { } work)
-                Route(work);
+                (post ?? Route)(work);
         }
+    }
 
-        void Route(object work)
+    // The lock is held.
+    private void Route(object work)
+    {
+        var isOfLibrary = LocalWork.IsOfLibrary(work);
+        if (NodeProcess.Of(TaskInternals.ContextOf(work)) is { } process)
         {
-            var isOfLibrary = LocalWork.IsOfLibrary(work);
-            if (NodeProcess.Of(TaskInternals.ContextOf(work)) is { } process)
-            {
-                // Akka runs the callbacks for its termination as a chain of plain tasks, so none of them may be left out.
-                isOfLibrary |= process.IsReleased && work.GetType() == typeof(Task);
-                _continuations.Enqueue(() => process.Dispatch(() => LocalWork.Run(work), isOfLibrary));
-            }
-            else if (isOfLibrary || LocalWork.IsOfHttpClient(work))
-            {
-                _continuations.Enqueue(() => LocalWork.Run(work));
-            }
-            else
-            {
-                ThreadPool.UnsafeQueueUserWorkItem(LocalWork.Run, work, preferLocal: false);
-            }
+            // Akka runs the callbacks for its termination as a chain of plain tasks, so none of them may be left out.
+            isOfLibrary |= process.IsReleased && work.GetType() == typeof(Task);
+            _continuations.Enqueue(() => process.Dispatch(() => LocalWork.Run(work), isOfLibrary));
+        }
+        else if (isOfLibrary || LocalWork.IsOfHttpClient(work))
+        {
+            _continuations.Enqueue(() => LocalWork.Run(work));
+        }
+        else
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(LocalWork.Run, work, preferLocal: false);
         }
     }
 
@@ -522,9 +549,9 @@ internal sealed class Turns : IDisposable
         end: () => _running--);
 
     // The lock is held. Returns whether others may run beside the actors that block.
-    private bool TryGiveUpOrder()
+    private bool TryGiveUpOrder(TimeSpan blocked)
     {
-        if (_blockedFor < _blockLimit)
+        if (blocked < _blockLimit)
             return false;
         _blockLimit = _laterBlock;
         return true;
@@ -566,7 +593,7 @@ internal sealed class Turns : IDisposable
 
             // While the test's own code runs beside the actors, the order is random anyway.
             var hasOrder = _pumped || _caller is not null;
-            if (MayRun && (hasOrder ? TryGiveUpOrder() : _blockedFor > TimeSpan.Zero))
+            if (MayRun && (hasOrder ? TryGiveUpOrder(_blockedFor) : _blockedFor > TimeSpan.Zero))
                 StartWorker(isAwaited: true);
             if (_stalled >= _realTimeLimit)
                 _stuck.TrySetResult();

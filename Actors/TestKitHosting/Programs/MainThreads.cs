@@ -7,7 +7,8 @@ namespace ActorUdp.TestKit.Programs;
 
 /// <summary>
 /// Runs an entry point, which blocks until its program ends. Each of its steps gets a thread that borrows the turn. When that
-/// thread waits for a task, it returns the turn, so virtual time goes on. Thread-safe.
+/// thread waits for a task, it returns the turn, so virtual time goes on. The first step of each task that it starts runs in the
+/// same way. If such a task blocks otherwise, it loses the turn, and goes on as it would on the thread pool. Thread-safe.
 /// </summary>
 /// <param name="turns">The network's turns.</param>
 /// <param name="process">The program's process.</param>
@@ -29,14 +30,7 @@ internal sealed class MainThreads(Turns turns, NodeProcess process, TimeSpan rea
     }
 
     /// <summary>Runs code in a later turn. What it awaits continues in the same way.</summary>
-    public void Post(Action code) => process.Post(() =>
-    {
-        var step = new Step(own => Run(own, code));
-        lock (_steps)
-            _steps.Add(step);
-        step.Thread.UnsafeStart();
-        Lend(step);
-    });
+    public void Post(Action code) => Post(code, isTask: false);
 
     /// <summary>Ends the threads of a process that has ended, with an exception. They would keep the network in memory.</summary>
     public void Abort()
@@ -52,13 +46,26 @@ internal sealed class MainThreads(Turns turns, NodeProcess process, TimeSpan rea
         }
     }
 
+    private void Post(Action code, bool isTask) => process.Post(() =>
+    {
+        var step = new Step(own => Run(own, code)) { IsTask = isTask };
+        lock (_steps)
+            _steps.Add(step);
+        step.Thread.UnsafeStart();
+        Lend(step);
+    });
+
     private void Lend(Step step) => turns.Lend(step.Thread, () =>
     {
+        // A task that has lost the turn may have returned it since.
+        step.Returned.Wait(0);
         step.Lent.Release();
-        if (step.Returned.Wait(realTimeLimit))
+        if (step.IsTask ? turns.WaitUnlessBlocked(step.Thread, step.Returned) : step.Returned.Wait(realTimeLimit))
             return;
         lock (_steps)
             _steps.Remove(step);
+        if (step.IsTask)
+            return;
 
         // A client may repeat a refused connection until its timeout, which doesn't pass meanwhile.
         var warnings = string.Concat(process.Warnings.All.Select(warning => $" {warning}"));
@@ -78,7 +85,7 @@ internal sealed class MainThreads(Turns turns, NodeProcess process, TimeSpan rea
 
         void Call()
         {
-            using var context = new StepContext(turns, this, step);
+            using var context = new StepContext(turns, process, this, step);
             try
             {
                 code();
@@ -108,14 +115,27 @@ internal sealed class MainThreads(Turns turns, NodeProcess process, TimeSpan rea
 
         public Thread Thread { get; }
 
+        public bool IsTask { get; init; }
+
         public SemaphoreSlim Lent { get; } = new(0);
 
         public SemaphoreSlim Returned { get; } = new(0);
     }
 
-    private sealed class StepContext(Turns turns, MainThreads owner, Step step) : TurnContext(turns, yields: true)
+    private sealed class StepContext(Turns turns, NodeProcess process, MainThreads owner, Step step)
+        : TurnContext(turns, yields: true, process)
     {
-        public override void Post(SendOrPostCallback d, object? state) => owner.Post(() => d(state));
+        // A thread for each step would slow down the loops of tasks.
+        public override void Post(SendOrPostCallback d, object? state)
+        {
+            if (step.IsTask)
+                base.Post(d, state);
+            else
+                owner.Post(() => d(state));
+        }
+
+        public override T StartTask<T>(Func<T> start) =>
+            Turns.StartTask(start, work => owner.Post(() => LocalWork.Run(work), isTask: true));
 
         public void Block(Func<bool> until)
         {

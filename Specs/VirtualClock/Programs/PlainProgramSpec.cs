@@ -60,6 +60,13 @@ public sealed class PlainProgramSpec : NetworkSpec
     [InlineData("line-before-stop")]
     public Task Its_console_ends_with_its_host(string wait) => It_runs_until_SIGTERM_and_then_leaves_in_order("service", wait);
 
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData("result-in-task")]
+    [InlineData("queue-in-task")]
+    [InlineData("line-in-task")]
+    public Task A_task_of_its_entry_point_may_block(string wait) => It_runs_until_SIGTERM_and_then_leaves_in_order("text", wait);
+
     [Fact]
     [Trait("Category", "Slow")]
     public async Task The_timeout_of_a_wait_in_its_entry_point_is_virtual()
@@ -120,7 +127,7 @@ public sealed class PlainProgramSpec : NetworkSpec
     [Theory]
     [InlineData("none", "", "has ended with code 2, before it called ActorSystem.Create")]
     [InlineData("text", "second-system", "creates a second actor system")]
-    [InlineData("text", "line-in-task", "can only wait for the console in its entry point")]
+    [InlineData("text", "line-in-continuation", "can only wait for the console in its entry point")]
     public void A_program_that_cannot_run_says_why(string source, string wait, string advice) =>
         Assert.Contains(advice, Assert.ThrowsAny<Exception>(() => Start(source, wait)).Message, StringComparison.Ordinal);
 

@@ -1,4 +1,5 @@
 // The first argument says where the program gets its HOCON, and the second one how it waits for its end.
+using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using Akka.Actor;
 using Akka.Configuration;
@@ -114,8 +115,26 @@ switch (args.ElementAtOrDefault(1))
             contexts.Add(SynchronizationContext.Current);
             return result;
         }
+    case "result-in-task":
+        await Task.Run(() => Task.Delay(TimeSpan.FromSeconds(1)).Wait());
+        await system.WhenTerminated;
+        break;
+    case "queue-in-task":
+        using (var jobs = new BlockingCollection<int>())
+        {
+            var worker = Task.Run(() => jobs.GetConsumingEnumerable().Sum());
+            await Task.Delay(TimeSpan.FromSeconds(1));
+            jobs.Add(1);
+            jobs.CompleteAdding();
+            await worker;
+        }
+        await system.WhenTerminated;
+        break;
     case "line-in-task":
         await Task.Run(Console.ReadLine);
+        break;
+    case "line-in-continuation":
+        await Task.CompletedTask.ContinueWith(_ => Console.ReadLine(), TaskScheduler.Default);
         break;
     default:
         await system.WhenTerminated;
