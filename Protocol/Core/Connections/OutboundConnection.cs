@@ -214,7 +214,7 @@ internal sealed partial class OutboundConnection
             return refusal;
         if (isUnreliable && _state != OutboundState.Established)
             return SendResult.NotConnected;
-        if (isUnreliable && (long)message.Head.Length + body.Length + borrowed.Length > MaximumUnreliableMessage())
+        if (isUnreliable && message.Length > MaximumUnreliableMessage())
             return SendResult.TooLarge;
         var result = LogOf(lane).Append(
             message.Head, body, borrowed, message.Epoch, out var crossedHighWatermark, message.Revision, message.IsOverhead,
