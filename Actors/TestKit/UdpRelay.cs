@@ -61,7 +61,7 @@ public sealed class UdpRelay : IDisposable, IDeadlineTarget
             Change(_toNode, change);
             Change(_fromNode, change);
         });
-        var traffic = new TrafficLevel(() => (_receivedBytes, _receivedDatagrams));
+        var traffic = new TrafficLevel(() => (_receivedBytes, _receivedDatagrams), sent: () => 0);
         _thread = new EndpointThread(_clock, IdleStrategyKind.Blocking, "udp-relay", traffic);
         _deadline = new DeadlineTimer.Deadline(_thread.Timer, this);
         _buffers = new SocketBuffers(SocketBuffer, SocketBuffer, Clamped: null, _thread.Poller);

@@ -12,8 +12,6 @@ internal sealed class MeteredNode
 
     public required TransportCounters Counters { get; init; }
 
-    public required SendTotals SendTotals { get; init; }
-
     /// <summary>Runs the application's listeners for measurements.</summary>
     public required EventQueue Events { get; init; }
 

@@ -72,6 +72,8 @@ public sealed class TransportCounters
 
     internal WaitingStreams WaitingStreams { get; } = new();
 
+    internal SendTotals Sends { get; } = new();
+
     internal ConsensusCounters Consensus { get; } = new();
 
     /// <summary>Received datagrams with a verdict. <see cref="Verdict.Ok"/> counts the valid ones.</summary>

@@ -59,7 +59,7 @@ internal static class TransportMetrics
     static TransportMetrics()
     {
         Counter("actorudp.message.sent", "{message}", "Messages accepted for sending.", node =>
-            node.SendTotals.Read().Messages + node.Counters.Consensus.FurtherSent);
+            node.Counters.Sends.Read().Messages + node.Counters.Consensus.FurtherSent);
         Counter("actorudp.message.delivered", "{message}", "Received messages delivered to actors and handlers.", node =>
             node.Counters.MessagesDelivered);
         Counter(
@@ -77,10 +77,11 @@ internal static class TransportMetrics
             ErrorType,
             node => [.. By<RejectReason>(node.Counters.Of), .. By<SecureExchangeProblem>(node.Counters.Of, "tls_")]);
         Counter("actorudp.packet.sent", "{packet}", "Datagrams sent on connections to peers.", node =>
-            node.SendTotals.Read().Packets);
-        Counter("actorudp.packet.lost", "{packet}", "Datagrams of these that were lost.", node => node.SendTotals.Read().Lost);
+            node.Counters.Sends.Read().Packets);
+        Counter("actorudp.packet.lost", "{packet}", "Datagrams of these that were lost.", node =>
+            node.Counters.Sends.Read().Lost);
         Counter("actorudp.message.retransmitted", "By", "Bytes of messages that were sent again.", node =>
-            node.SendTotals.Read().Retransmitted);
+            node.Counters.Sends.Read().Retransmitted);
         Amount("actorudp.queue.size", "By", "Messages that wait to be sent or confirmed.", "actorudp.queue.name", Queues);
         Amount("actorudp.message.unserialized", "{message}", "Messages of shard regions that wait for a serializer.", node =>
             node.UnserializedMessages());

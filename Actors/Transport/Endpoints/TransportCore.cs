@@ -12,7 +12,6 @@ namespace ActorUdp.Endpoints;
 internal sealed class TransportCore : IDisposable
 {
     private readonly Handshakes _handshakes;
-    private readonly LinkConnections _linkConnections;
     private readonly IAkkaReceivers? _remoting;
 
     /// <param name="services">
@@ -54,9 +53,9 @@ internal sealed class TransportCore : IDisposable
         // The connections that this node dials.
         var numbers = new NumberBudget(() => Outbound!.SelectMany(link => link.Numbered.Tables));
         var channelParts = new ChannelLinkParts(Inbound, Sockets, WebSockets);
-        _linkConnections = new LinkConnections(services, ConnectionFactory, Connections, numbers);
+        var linkConnections = new LinkConnections(services, ConnectionFactory, Connections, numbers);
         Outbound = new OutboundLinks(
-            services, Threads, Inbound, _linkConnections, Listener, Sockets, Refused, channelParts, remoting?.Links);
+            services, Threads, Inbound, linkConnections, Listener, Sockets, Refused, channelParts, remoting?.Links);
         RefusedDialers = new RefusedDialers(Outbound, Inbound, Refused);
         Security = new PeerSecurity(services, Outbound, Inbound);
     }
@@ -155,7 +154,6 @@ internal sealed class TransportCore : IDisposable
         Name = Services.NodeName,
         Address = Identity.Address.HostAndPort,
         Counters = Services.Counters,
-        SendTotals = _linkConnections.Totals,
         Events = Services.Events,
         Callbacks = Services.Callbacks,
         Peers = () => Outbound.Where(link => !link.IsResting).Select(link => (link.Connection.Stats, ConnectionOf(link))),

@@ -5,7 +5,8 @@ namespace ActorUdp.Timing;
 /// saves a short, fixed time, and interrupts another thread. That only pays for small messages at a low rate. Not thread-safe.
 /// </summary>
 /// <param name="traffic">Counts the bytes that the node has sent and received, and the messages that it has delivered.</param>
-internal sealed class TrafficLevel(Func<(long Bytes, long Messages)> traffic)
+/// <param name="sent">Counts the messages that it has sent. That takes longer, so it is only called for the size.</param>
+internal sealed class TrafficLevel(Func<(long Bytes, long Messages)> traffic, Func<long> sent)
 {
     /// <summary>The shortest time over which the rate is measured, in nanoseconds. It spans several bursts.</summary>
     public const long RateInterval = 8_000_000;
@@ -23,8 +24,8 @@ internal sealed class TrafficLevel(Func<(long Bytes, long Messages)> traffic)
     public const long HighRate = 8_000_000;
 
     /// <summary>
-    /// With more bytes for each delivered message, the traffic is high at any rate. Such messages take much longer than a
-    /// wake-up, and the acknowledgement of each of their parts would interrupt another thread.
+    /// With more bytes for each message of the busier direction, the traffic is high at any rate. Such messages take much longer
+    /// than a wake-up, and the acknowledgement of each of their parts would interrupt another thread.
     /// </summary>
     public const long LargeMessage = 16 << 10;
 
@@ -47,8 +48,9 @@ internal sealed class TrafficLevel(Func<(long Bytes, long Messages)> traffic)
         var total = new Count(now, bytes, messages);
         if (now - _forSize.Time >= SizeInterval)
         {
-            HasLargeMessages = total.Since(_forSize).HasLargeMessages;
-            _forSize = total;
+            var withSent = total with { Sent = sent() };
+            HasLargeMessages = withSent.Since(_forSize).HasLargeMessages;
+            _forSize = withSent;
         }
         var wasHigh = IsHigh;
         IsHigh = total.Since(_forRate).HasHighRate || HasLargeMessages;
@@ -56,12 +58,13 @@ internal sealed class TrafficLevel(Func<(long Bytes, long Messages)> traffic)
         return IsHigh != wasHigh;
     }
 
-    private readonly record struct Count(long Time, long Bytes, long Messages)
+    private readonly record struct Count(long Time, long Bytes, long Messages, long Sent = 0)
     {
         public bool HasHighRate => Bytes + (Messages * BytesOfMessage) > HighRate * (Time / 1e9);
 
-        public bool HasLargeMessages => Bytes > Math.Max(1, Messages) * LargeMessage;
+        public bool HasLargeMessages => Bytes > Math.Max(1, Math.Max(Messages, Sent)) * LargeMessage;
 
-        public Count Since(Count earlier) => new(Time - earlier.Time, Bytes - earlier.Bytes, Messages - earlier.Messages);
+        public Count Since(Count earlier) =>
+            new(Time - earlier.Time, Bytes - earlier.Bytes, Messages - earlier.Messages, Sent - earlier.Sent);
     }
 }

@@ -9,6 +9,7 @@ public sealed class TrafficLevelSpec
     private const long Second = 1_000_000_000;
 
     private (long Bytes, long Messages) _traffic;
+    private long _sent;
     private long _now;
 
     [Theory]
@@ -19,7 +20,7 @@ public sealed class TrafficLevelSpec
     [InlineData(20, 50_000, true)]
     public void Many_messages_or_large_ones_are_high_traffic(int perSecond, int bytes, bool isHigh)
     {
-        var level = new TrafficLevel(() => _traffic);
+        var level = new TrafficLevel(() => _traffic, () => _sent);
 
         var changes = Receive(level, perSecond, bytes);
 
@@ -30,7 +31,7 @@ public sealed class TrafficLevelSpec
     [Fact]
     public void The_first_round_after_a_pause_ends_high_traffic()
     {
-        var level = new TrafficLevel(() => _traffic);
+        var level = new TrafficLevel(() => _traffic, () => _sent);
         Receive(level, perSecond: 100_000, bytes: 200);
 
         Assert.True(level.OnRound(_now + Second));
@@ -40,7 +41,7 @@ public sealed class TrafficLevelSpec
     [Fact]
     public void Large_messages_stay_high_traffic_in_the_pauses_between_them()
     {
-        var level = new TrafficLevel(() => _traffic);
+        var level = new TrafficLevel(() => _traffic, () => _sent);
         Receive(level, perSecond: 20, bytes: 50_000);
 
         for (var i = 0; i < 100; i++)
@@ -53,10 +54,26 @@ public sealed class TrafficLevelSpec
         Assert.True(level.HasLargeMessages);
     }
 
+    [Theory]
+    [InlineData(200, false)]
+    [InlineData(50_000, true)]
+    public void A_node_that_only_sends_is_judged_by_the_size_of_its_messages(int bytes, bool areLarge)
+    {
+        var level = new TrafficLevel(() => _traffic, () => _sent);
+
+        for (var i = 0; i < 300; i++)
+        {
+            (_traffic.Bytes, _sent) = (_traffic.Bytes + bytes, _sent + 1);
+            level.OnRound(_now += Second / 100);
+        }
+
+        Assert.Equal((areLarge, areLarge), (level.HasLargeMessages, level.IsHigh));
+    }
+
     [Fact]
     public void A_few_large_messages_among_many_small_ones_are_low_traffic()
     {
-        var level = new TrafficLevel(() => _traffic);
+        var level = new TrafficLevel(() => _traffic, () => _sent);
         Receive(level, perSecond: 20, bytes: 50_000);
 
         _traffic = (_traffic.Bytes + (20 * 50_000), _traffic.Messages + 20);

@@ -1,16 +1,12 @@
-using ActorUdp.Diagnostics;
 using ActorUdp.Messaging;
 using ActorUdp.Protocol;
 
 namespace ActorUdp.Endpoints;
 
-/// <summary>Gives outbound links their connections, and makes those known to routers and metrics. Thread-safe.</summary>
+/// <summary>Gives outbound links their connections, and makes those known to routers. Thread-safe.</summary>
 internal sealed class LinkConnections(
     NodeServices services, ConnectionFactory factory, ConnectionTable<EndpointLink, InboundLink> table, NumberBudget numbers)
 {
-    /// <summary>What the connections have sent, for metrics.</summary>
-    public SendTotals Totals { get; } = new();
-
     public NumberedConnection Create(PeerAddress peer, EndpointLink sender)
     {
         services.Mesh.Look();

@@ -334,8 +334,8 @@ internal sealed class OutboundLink : EndpointLink
         if (!old.IsDrained)
             Waits.OnDrained(false);
         _numbered = NewConnection();
-        _connections.Totals.Add(Connection);
-        _connections.Totals.Remove(old);
+        Services.Counters.Sends.Add(Connection);
+        Services.Counters.Sends.Remove(old);
         old.Memory.Close();
         RegisterIds();
     }
@@ -363,7 +363,7 @@ internal sealed class OutboundLink : EndpointLink
         {
             // That was reported when it was detected.
         }
-        _connections.Totals.Remove(Connection);
+        Services.Counters.Sends.Remove(Connection);
         Connection.Memory.Close();
         Turn.End(Services.Clock.Now);
 

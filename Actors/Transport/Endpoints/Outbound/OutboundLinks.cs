@@ -156,7 +156,7 @@ internal sealed class OutboundLinks(
         // The introducer's connection may have ended.
         foreach (var dialer in inbound.DialersAt(peer))
             link.DialLimits.TryAdd(dialer.Introducer);
-        connections.Totals.Add(link.Connection);
+        services.Counters.Sends.Add(link.Connection);
         var limit = services.Settings.MaximumInboundConnectionsPerHost;
         if (peer.IsUnadvertised && inbound.PathTo(peer) is null)
         {

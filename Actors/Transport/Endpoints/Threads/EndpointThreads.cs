@@ -93,10 +93,10 @@ internal sealed class EndpointThreads : IDisposable
             services.Clock,
             services.Settings.IdleStrategy,
             NameOf("actor-udp", index),
-            services.Remoting is null ? null : new TrafficLevel(() => TrafficOf(services.Counters)));
+            services.Remoting is null ? null : LevelOf(services.Counters));
 
-    private static (long Bytes, long Messages) TrafficOf(TransportCounters counters) =>
-        (counters.BytesSent + counters.BytesReceived, counters.MessagesDelivered);
+    private static TrafficLevel LevelOf(TransportCounters counters) => new(
+        () => (counters.BytesSent + counters.BytesReceived, counters.MessagesDelivered), () => counters.Sends.Read().Messages);
 
     private static string NameOf(string first, int index) => index > 0 ? $"{first}-{index + 1}" : first;
 
