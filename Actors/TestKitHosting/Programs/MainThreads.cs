@@ -65,7 +65,10 @@ internal sealed class MainThreads(Turns turns, NodeProcess process, TimeSpan rea
         lock (_steps)
             _steps.Remove(step);
         if (step.IsTask)
+        {
+            process.Warnings.AddEscape("blocks in a Task.Run of its entry point", place: null);
             return;
+        }
 
         // A client may repeat a refused connection until its timeout, which doesn't pass meanwhile.
         var warnings = string.Concat(process.Warnings.All.Select(warning => $" {warning}"));

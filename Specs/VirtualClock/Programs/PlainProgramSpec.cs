@@ -62,10 +62,15 @@ public sealed class PlainProgramSpec : NetworkSpec
 
     [Theory]
     [Trait("Category", "Slow")]
-    [InlineData("result-in-task")]
-    [InlineData("queue-in-task")]
-    [InlineData("line-in-task")]
-    public Task A_task_of_its_entry_point_may_block(string wait) => It_runs_until_SIGTERM_and_then_leaves_in_order("text", wait);
+    [InlineData("result-in-task", false)]
+    [InlineData("queue-in-task", true)]
+    [InlineData("line-in-task", false)]
+    public async Task A_task_of_its_entry_point_may_block(string wait, bool leavesSimulation)
+    {
+        await It_runs_until_SIGTERM_and_then_leaves_in_order("text", wait);
+
+        Assert.Equal(leavesSimulation, Network.Warnings.Any(line => line.Contains("in a Task.Run", StringComparison.Ordinal)));
+    }
 
     [Fact]
     [Trait("Category", "Slow")]
