@@ -119,7 +119,9 @@ internal static class JsonDepth
         {
             var type = x?.GetType();
             var isChain = type is not null && type == y?.GetType() && _comparesChains.GetOrAdd(type, TrivialCode.ComparesChains);
-            return isChain ? ReferenceEquals(x, y) : object.Equals(x, y);
+
+            // The outer object is y. Without a comparer, Newtonsoft asks that one, and the other way may give another answer.
+            return isChain ? ReferenceEquals(x, y) : object.Equals(y, x);
         }
 
         public int GetHashCode(object obj) => 0;

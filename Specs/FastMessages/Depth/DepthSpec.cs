@@ -46,6 +46,15 @@ public sealed class DepthSpec
         Assert.Same(copy, Assert.Single(copy.Children));
     }
 
+    [Fact]
+    public async Task A_part_that_equals_the_object_around_it_is_no_cycle()
+    {
+        await using var pair = new FormatPair(Format.Json);
+        var message = new Labelled { Label = new() { Text = "tea" } };
+
+        Assert.Equal("tea", Assert.IsType<Labelled>(await pair.Send(message)).Label?.Text);
+    }
+
     [Theory]
     [InlineData(Format.Json)]
     [InlineData(Format.Hyperion)]
@@ -263,6 +272,29 @@ public sealed class DepthSpec
 public sealed record Bead
 {
     public Bead? Next { get; set; }
+}
+
+public sealed class Labelled
+{
+    public TextLabel? Label { get; set; }
+
+    // An attribute leaves the type to Newtonsoft's own writer.
+    [Newtonsoft.Json.JsonExtensionData]
+    public Dictionary<string, object> Rest { get; } = [];
+
+    public override string ToString() => $"{Label}";
+}
+
+/// <summary>As <c>MailAddress</c>, it equals each object with the same text.</summary>
+public sealed class TextLabel
+{
+    public string Text { get; set; } = "";
+
+    public override bool Equals(object? obj) => Text == obj?.ToString();
+
+    public override int GetHashCode() => Text.GetHashCode(StringComparison.Ordinal);
+
+    public override string ToString() => Text;
 }
 
 /// <summary>It counts how often a serializer reads it.</summary>
