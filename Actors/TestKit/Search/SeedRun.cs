@@ -25,6 +25,10 @@ internal sealed record SeedRun(int Seed, SeedFailure? Failure, string[] Warnings
 
         // A node that doesn't end must not hide the first failure.
         var lateFailure = await Try(network, () => network.DisposeAsync().AsTask()).ConfigureAwait(false);
+
+        // A host leaves work in the thread pool's queue, which keeps its network in memory. The next seed must not overtake that.
+        await Task.Factory.StartNew(static () => { }, default, TaskCreationOptions.PreferFairness, TaskScheduler.Default)
+            .ConfigureAwait(false);
         return new(seed, failure ?? lateFailure, warnings, course);
 
         async Task TestAsync()
