@@ -101,15 +101,8 @@ public sealed class RollingUpgradeSpec : IDisposable
     private static Task ConnectAsync(Member node, Member[] clients) =>
         Task.WhenAll(clients.Select(client => ConnectAsync(node, client)));
 
-    private static async Task ConnectAsync(Member node, Member client)
-    {
-        var nodeReachesClient = AddTargetAsync(node, client);
-
-        // If one gossip replaces a member, 0.9.0 takes its successor for removed, until that is Up or calls.
-        if (client.Process.Version == "0.9.0")
-            await nodeReachesClient;
-        await Task.WhenAll(nodeReachesClient, AddTargetAsync(client, node));
-    }
+    private static Task ConnectAsync(Member node, Member client) =>
+        Task.WhenAll(AddTargetAsync(node, client), AddTargetAsync(client, node));
 
     /// <summary>A failure names both nodes. Its time tells a refused message from a lost one.</summary>
     private static async Task AddTargetAsync(Member from, Member to)

@@ -63,9 +63,6 @@ internal static class Channels
     {
         // Only messages within an activity have a trace context.
         using var order = isTraced ? _orders.StartActivity("order") : null;
-
-        // Release 0.9.0 only carries this flag.
-        order?.ActivityTraceFlags = ActivityTraceFlags.Recorded;
         Expect.That(greeter.TrySend("Paris"u8) == SendResult.Accepted, "a message to an actor wasn't accepted");
         var greeting = Encoding.UTF8.GetString(await replies.NextAsync("the reply of an actor")).Split('|');
         Expect.That(greeting[0] == "Hello Paris", $"an actor replied '{greeting[0]}'");
