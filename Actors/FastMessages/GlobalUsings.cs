@@ -1,2 +1,3 @@
+global using ActorUdp.Json;
 global using Akka.Actor;
 global using Akka.Configuration;

@@ -44,6 +44,9 @@ internal abstract class MessageFormat(char prefix, Type type)
     /// <summary>The types inside messages, without those that have a format of their own.</summary>
     public abstract ContainedTypes Types { get; }
 
+    /// <summary>Whether JSON writes the values without the name of their type, as it does for a text or a number.</summary>
+    public bool IsUnnamedInJson { get; } = StandardContracts.IsUnnamed(type);
+
     /// <summary>Returns whether this is the first report.</summary>
     public bool TryReport() => !Interlocked.Exchange(ref _isReported, true);
 

@@ -1,3 +1,4 @@
+global using ActorUdp.Json;
 global using ActorUdp.Remote.Internals;
 global using ActorUdp.Remote.Messages;
 global using ActorUdp.Remote.Serializers;

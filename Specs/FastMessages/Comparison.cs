@@ -128,7 +128,9 @@ internal sealed class Comparison
         // The instant, because the processes may be in different time zones.
         DateTime time => (time.Kind, (time.Kind == DateTimeKind.Local ? time.ToUniversalTime() : time).Ticks),
         DateTimeOffset time => (time.Ticks, time.Offset),
-        decimal number => string.Join(',', decimal.GetBits(number)),
+
+        // Akka's JSON writes a zero as 0.0, or not at all.
+        decimal number => number == 0 ? "0" : string.Join(',', decimal.GetBits(number)),
         double number => BitConverter.DoubleToInt64Bits(number),
         float number => BitConverter.SingleToInt32Bits(number),
 

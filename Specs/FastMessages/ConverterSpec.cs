@@ -70,14 +70,14 @@ public sealed class ConverterSpec
     }
 
     [Fact]
-    public async Task A_value_arrives_although_the_constructor_would_replace_it()
+    public async Task The_constructor_has_the_last_word_as_with_JSON()
     {
         await using Node a = Start(""), b = Start("");
         var usual = new Defaulted<int>(1, "note");
 
         // The first message doesn't show what the constructor does.
         Assert.Equal(usual, await a.Send(b, usual));
-        Assert.Equal(usual with { Note = null }, await a.Send(b, usual with { Note = null }));
+        Assert.Equal(usual with { Note = "initial" }, await a.Send(b, usual with { Note = null }));
     }
 
     [Fact]

@@ -156,9 +156,8 @@ public sealed class RandomValuesSpec(ITestOutputHelper output)
         var used = format is Format.MessagePack or Format.MemoryPack ? sender.FormatOf(receiver, sent) : WireFormat.Default;
         _formats.Add(used);
         var fault = received.GetType() == type ? Comparison.Differences(expected, received) : $"lost: {received}";
-        var converted = new Drawing(seed, stage, mask) { ReadsUndeclared = true }.Next(type, isDeclared: false);
         var converter = mask is null ? "" : $", with {mask} in the {(byResolver ? "resolver" : "settings")}";
-        if (fault.Length > 0 && Comparison.Differences(converted, received).Length > 0)
+        if (fault.Length > 0)
             _faults.Add($"{Comparison.NameOf(type)} as {used}{converter}: {fault}");
         remove?.Invoke();
     }

@@ -313,6 +313,7 @@ public sealed partial class PackageSpec(PackageSpec.Feed feed) : IClassFixture<P
 
     [Theory]
     [InlineData("ActorUdp", "ActorUdp.Protocol.dll")]
+    [InlineData("ActorUdp.Remote", "ActorUdp.Json.dll")]
     [InlineData("ActorUdp.TestKit", "ActorUdp.Simulation.dll")]
     public void Programs_can_use_the_assemblies_that_are_no_packages(string id, string assembly)
     {
@@ -323,7 +324,7 @@ public sealed partial class PackageSpec(PackageSpec.Feed feed) : IClassFixture<P
 
     [Theory]
     [InlineData("ActorUdp", "ActorUdp.Protocol.dll", "ActorUdp.dll")]
-    [InlineData("ActorUdp.Remote", "ActorUdp.Remote.dll")]
+    [InlineData("ActorUdp.Remote", "ActorUdp.Json.dll", "ActorUdp.Remote.dll")]
     [InlineData("ActorUdp.Cli")]
     public void Packages_of_a_node_add_ReadyToRun_code_for_Linux_x64_and_stay_portable(string id, params string[] compiled)
     {

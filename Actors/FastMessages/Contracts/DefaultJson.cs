@@ -1,9 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
-using ActorUdp.Remote;
-using ActorUdp.Remote.Internals;
-using ActorUdp.Remote.Serializers;
 using Akka.Serialization;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Converters;
@@ -75,8 +72,7 @@ internal sealed partial class DefaultJson(ExtendedActorSystem system)
     public object Pass(object message) => Serialization.WithTransport(system, (Current.Default, message), static state =>
     {
         var (serializer, value) = state;
-        var bytes = serializer is AkkaJsonSerializer json ? json.ToCorrectedBinary(value) : serializer.ToBinary(value);
-        return serializer.FromBinary(bytes, value.GetType());
+        return serializer.FromBinary(serializer.ToBinary(value), value.GetType());
     });
 
     // This runs for each message, so the texts are made in other methods.
@@ -110,7 +106,7 @@ internal sealed partial class DefaultJson(ExtendedActorSystem system)
     {
         // Akka's own convert numbers, references to actors, and types that have no binary format.
         var kind = converter.GetType();
-        if (kind == typeof(DiscriminatedUnionConverter) || JsonInternals.IsConverter(kind))
+        if (kind == typeof(DiscriminatedUnionConverter) || NumberConverter.IsAkkas(kind))
             return null;
         foreach (var contract in types.Contracts)
         {

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using ActorUdp.Remote.Serializers;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 
@@ -45,7 +44,7 @@ internal sealed class RareCollection
 
     /// <summary>Whether the compiler or .NET has chosen the type, as for a query. No application can depend on it.</summary>
     private static bool IsAnonymous(Type type) =>
-        type.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false) || (!type.IsVisible && TrivialCode.IsOfDotNet(type));
+        type.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false) || (!type.IsVisible && Makers.IsOfDotNet(type));
 
     private static bool CanJsonCreate(JsonContract contract)
     {

@@ -1,5 +1,4 @@
 using System.Reflection;
-using ActorUdp.Remote.Serializers;
 using Akka.Util;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Converters;
@@ -13,13 +12,8 @@ namespace ActorUdp.FastMessages.Contracts;
 /// </summary>
 internal static class StandardContracts
 {
-    private const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
-
     private static readonly Resolver _resolver = new();
     private static readonly DiscriminatedUnionConverter _unions = new();
-    private static readonly Assembly _newtonsoft = typeof(JsonConvert).Assembly;
-
-    public static SameValues Values { get; } = new(_resolver, converts: _ => false);
 
     /// <exception cref="UnfitTypeException">The contract isn't standard.</exception>
     public static JsonContract Of(Type type)
@@ -40,17 +34,15 @@ internal static class StandardContracts
         return [.. contract.Properties.Where(IsSent)];
     }
 
-    /// <summary>The members whose constructor or setter may change a value that arrives.</summary>
-    public static MemberShape[] ChangedIn(Type type) =>
-        Array.FindAll(ObjectShape.Of((JsonObjectContract)Of(type)).Members, member => member.MayBeChanged);
+    /// <summary>Whether JSON writes the values of a type without its name.</summary>
+    public static bool IsUnnamed(Type type) =>
+        _resolver.ResolveContract(type) is not JsonContainerContract { InternalConverter: null };
 
     /// <summary>The members that the application keeps out of JSON.</summary>
     public static IEnumerable<MemberInfo> IgnoredOf(Type type) =>
         ((JsonObjectContract)Of(type)).Properties.Where(property => property.Ignored).Select(MemberOf);
 
-    /// <summary>The property or field, as its declaring type has it. Only that type knows private setters.</summary>
-    public static MemberInfo MemberOf(JsonProperty property) =>
-        property.DeclaringType!.GetMember(property.UnderlyingName!, MemberTypes.Property | MemberTypes.Field, Instance)[0];
+    public static MemberInfo MemberOf(JsonProperty property) => ObjectRules.MemberOf(property)!;
 
     /// <summary>Compares the contract that a node really uses with the standard one.</summary>
     /// <returns>Why they may give other values; null if they don't.</returns>
@@ -121,7 +113,7 @@ internal static class StandardContracts
 
     private static bool IsStandard(JsonProperty property)
     {
-        var hasOwnAccess = property.ValueProvider is { } access && access.GetType().Assembly != _newtonsoft;
+        var hasOwnAccess = property.ValueProvider is { } access && !Makers.IsOfNewtonsoft(access.GetType());
         return !hasOwnAccess && property is
         {
             Converter: null,
@@ -141,8 +133,7 @@ internal static class StandardContracts
         OnDeserializedCallbacks.Count: 0,
     };
 
-    // The methods that Newtonsoft generates belong to no type.
-    private static bool IsOwn(Delegate? creator) => creator?.Method.DeclaringType is { } type && type.Assembly != _newtonsoft;
+    private static bool IsOwn(Delegate? creator) => creator is not null && !Makers.IsOfNewtonsoft(creator);
 
     /// <summary>Like that of Akka's default serializer, which also uses private setters.</summary>
     private sealed class Resolver : DefaultContractResolver

@@ -1,9 +1,8 @@
 using System.Reflection;
-using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 using ActorUdp.FastMessages.Contracts;
-using ActorUdp.Remote.Serializers;
 using MemoryPack;
+using Newtonsoft.Json.Serialization;
 
 namespace ActorUdp.FastMessages.Packed;
 
@@ -21,8 +20,6 @@ internal static class PackedMembers
         typeof(MemoryPackOnSerializingAttribute), typeof(MemoryPackOnSerializedAttribute),
         typeof(MemoryPackOnDeserializingAttribute), typeof(MemoryPackOnDeserializedAttribute),
     ];
-
-    private static readonly OpCode[] _loadsOfParameters = [OpCodes.Ldarg_1, OpCodes.Ldarg_2, OpCodes.Ldarg_3, OpCodes.Ldarg_S];
 
     /// <summary>Whether a type is a struct without references. MemoryPack may copy the memory of those.</summary>
     public static bool IsCopied(Type type) => type.IsValueType
@@ -88,8 +85,9 @@ internal static class PackedMembers
         var parameters = constructor?.GetParameters().Select(parameter => parameter.Name) ?? [];
         var passed = Array.FindAll(written, member => parameters.Contains(member.Name, StringComparer.OrdinalIgnoreCase));
 
-        // The sender may have set such a member later. MemoryPack only gives its value to the constructor.
-        if (Array.Find(passed, CanSet) is { } changed && !OnlyStores(constructor!))
+        // JSON may call another constructor, and then the setters.
+        var isCalledByJson = new ObjectRules((JsonObjectContract)StandardContracts.Of(type)).Constructor == constructor;
+        if (!isCalledByJson && Array.Find(passed, CanSet) is { } changed && !PlainCode.OnlyStoresArguments(constructor!))
             throw new UnfitTypeException($"the constructor of {type} may change a member such as {changed.Name}");
         var arriving = written.Where(CanSet).Concat(passed);
         if (HiddenState.Find(type, [.. arriving, .. StandardContracts.IgnoredOf(type)]) is { } hidden)
@@ -98,8 +96,10 @@ internal static class PackedMembers
             throw new UnfitTypeException($"{type}.{formatted.Name} has a formatter of its own for MemoryPack");
         if (!written.GroupBy(member => member.DeclaringType).All(HasKnownOrder))
             throw new UnfitTypeException($"the order of the fields and properties of {type} is unknown; use [MemoryPackOrder]");
-        if (StandardContracts.ChangedIn(type) is [var other, ..])
-            throw new UnfitTypeException($"a constructor or setter of {type} may change {other.Contract.UnderlyingName}");
+
+        // MemoryPack also passes zeros, which JSON only does for a setter that does nothing but store.
+        if (written.Except(passed).Where(CanSet).FirstOrDefault(member => PlainCode.WrittenBy(member, type) is null) is { } set)
+            throw new UnfitTypeException($"the setter of {type}.{set.Name} does more than store");
     }
 
     private static MemberInfo? FirstMissing(IEnumerable<MemberInfo> members, MemberInfo[] among) =>
@@ -128,30 +128,6 @@ internal static class PackedMembers
         // The compiler adds one that copies a record.
         var all = Array.FindAll(type.GetConstructors(Declared), one => !one.IsDefined(typeof(CompilerGeneratedAttribute)));
         return all is [var single] ? single : Array.Find(all, one => one.IsDefined(typeof(MemoryPackConstructorAttribute)));
-    }
-
-    /// <summary>Whether a constructor only stores its parameters, or passes them to another such one.</summary>
-    private static bool OnlyStores(ConstructorInfo constructor)
-    {
-        var hasParameter = false;
-        foreach (var step in FieldUse.StepsOf(constructor))
-        {
-            var loadsParameter = _loadsOfParameters.Contains(step.Operation);
-            if (step.Operation == OpCodes.Ldarga_S || step.Operation == OpCodes.Starg_S)
-                return false;
-            if (hasParameter && !loadsParameter && !Stores(step))
-                return false;
-            hasParameter = loadsParameter;
-        }
-        return true;
-
-        static bool Stores(FieldUse.Step step) => step.Target switch
-        {
-            FieldInfo => step.Operation == OpCodes.Stfld,
-            ConstructorInfo other => step.Operation == OpCodes.Call && OnlyStores(other),
-            MethodInfo setter => setter.ReturnType == typeof(void) && setter.IsDefined(typeof(CompilerGeneratedAttribute)),
-            _ => false,
-        };
     }
 
     private static bool HasOwnFormatter(MemberInfo member) => member.CustomAttributes

@@ -4,7 +4,6 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using ActorUdp.FastMessages.Contracts;
-using ActorUdp.Remote.Serializers;
 using MemoryPack;
 
 namespace ActorUdp.FastMessages.Packed;
@@ -86,7 +85,7 @@ internal sealed class PackedSchema
         {
             _text.Append($"{Enum.GetUnderlyingType(type).Name}({EnumValues.Of(type)})");
         }
-        else if (TrivialCode.IsOfDotNet(type))
+        else if (Makers.IsOfDotNet(type))
         {
             AddOfDotNet(type);
         }

@@ -2,7 +2,6 @@ using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using ActorUdp.FastMessages.Contracts;
-using ActorUdp.Remote.Serializers;
 using MemoryPack;
 
 namespace ActorUdp.FastMessages.Packed;
@@ -37,7 +36,7 @@ internal sealed class PackedValues(DefaultJson? json)
         type = Nullable.GetUnderlyingType(type) ?? type;
         if (type == typeof(IActorRef) || PackedMembers.IsCopied(type))
             return null;
-        if (type.IsArray || TrivialCode.IsOfDotNet(type))
+        if (type.IsArray || Makers.IsOfDotNet(type))
         {
             // MemoryPack chooses the class for an interface. Four zeros are an empty collection.
             var arriving = type.IsInterface ? MemoryPackSerializer.Deserialize(type, new byte[sizeof(int)])!.GetType() : type;

@@ -4,7 +4,6 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
-using ActorUdp.Remote.Serializers;
 using MessagePack;
 
 namespace ActorUdp.FastMessages.Records;

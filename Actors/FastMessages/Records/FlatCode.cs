@@ -1,8 +1,5 @@
 using System.Linq.Expressions;
 using System.Reflection;
-using System.Runtime.CompilerServices;
-using ActorUdp.FastMessages.Contracts;
-using ActorUdp.Remote.Serializers;
 using MessagePack;
 using MessagePack.Internal;
 
@@ -106,32 +103,16 @@ internal static class RecordCreation
             ? Expression.New(type)
             : Expression.New(constructor, constructor.GetParameters().Select(Argument));
         var setters = members.Index().Where(member => member.Item.IsSet).Select(member => Expression.IfThen(
-            isFound[member.Index],
+            IsCalled(member.Index),
             Expression.Assign(Expression.MakeMemberAccess(result, member.Item.Member), values[member.Index])));
-        var repairs = members.Index().Where(member => member.Item.Changed is not null).Select(member => Expression.IfThen(
-            isFound[member.Index], Keep(result, member.Item, values[member.Index])));
-        return Expression.Block([result], [Expression.Assign(result, created), .. setters, .. repairs, result]);
+        return Expression.Block([result], [Expression.Assign(result, created), .. setters, result]);
+
+        // As with JSON, only a setter that does nothing but store gets a zero.
+        Expression IsCalled(int i) =>
+            members[i].HasPlainSetter ? isFound[i] : Expression.AndAlso(isFound[i], JsonCode.HasValue(values[i]));
 
         Expression Argument(ParameterInfo parameter) =>
             Expression.Convert(
                 values[Array.FindIndex(members, member => member.Parameter == parameter.Position)], parameter.ParameterType);
-    }
-
-    /// <summary>Creates the code that undoes what a constructor or a setter has made of a value.</summary>
-    private static BinaryExpression Keep(ParameterExpression result, RecordMember member, Expression value)
-    {
-        var keep = typeof(RecordCreation).GetMethod(nameof(Kept), BindingFlags.Static | BindingFlags.NonPublic)!;
-        var method = keep.MakeGenericMethod(result.Type, value.Type);
-        var current = Expression.MakeMemberAccess(result, member.Member);
-        return Expression.Assign(result, Expression.Call(method, Expression.Constant(member.Changed), result, current, value));
-    }
-
-    private static TOwner Kept<TOwner, T>(MemberShape member, TOwner owner, T current, T value)
-    {
-        if (RuntimeHelpers.Equals(current, value))
-            return owner;
-        object boxed = owner!;
-        KeptMember.Keep(member, boxed, value, StandardContracts.Values);
-        return (TOwner)boxed;
     }
 }

@@ -24,6 +24,12 @@ internal static class InnerMessage
             writer.WriteNil();
             return;
         }
+        if (format.IsUnnamedInJson && !SimpleTypes.KeepsTypeAsObject(value))
+        {
+            state.Fail(value, $"contains a {type} where {declared} is declared, which JSON delivers with another type");
+            writer.WriteNil();
+            return;
+        }
 
         // A struct has no other identity than its box.
         if (!state.TryDescend(ref writer, type.IsValueType ? value : null))

@@ -1,5 +1,4 @@
 using System.Buffers;
-using ActorUdp.Remote.Serializers;
 using MessagePack;
 
 namespace ActorUdp.FastMessages.Records;

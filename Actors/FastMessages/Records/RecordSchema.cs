@@ -3,8 +3,6 @@ using System.Collections.ObjectModel;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using ActorUdp.FastMessages.Contracts;
-using ActorUdp.Remote.Internals;
-using ActorUdp.Remote.Serializers;
 using MessagePack;
 
 namespace ActorUdp.FastMessages.Records;
@@ -263,7 +261,7 @@ internal sealed class RecordSchema
     private static bool IsTuple(Type type) =>
         type.IsAssignableTo(typeof(ITuple)) && type.GetGenericArguments().Length < 8 && IsOfFramework(type);
 
-    private static bool IsOfFramework(Type type) => TrivialCode.IsOfDotNet(type) || ActorInternals.IsOfAkka(type);
+    private static bool IsOfFramework(Type type) => Makers.IsOfDotNet(type) || Makers.IsOfAkka(type);
 
     private static string NameOf(string name) => name.Length == 0 ? "it" : name;
 

@@ -1,7 +1,5 @@
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using ActorUdp.FastMessages.Contracts;
-using ActorUdp.Remote.Serializers;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 
@@ -16,7 +14,8 @@ namespace ActorUdp.FastMessages.Records;
 internal sealed record RecordShape(ConstructorInfo? Constructor, IReadOnlyList<RecordMember> Members)
 {
     /// <summary>Whether objects certainly get the same values again, because no code of the application sets them.</summary>
-    public bool IsExact => Members.All(member => !member.IsWritten || member.HasTrivialSetter);
+    public bool IsExact => Members.All(member => !member.IsSet || member.HasPlainSetter)
+        && (Constructor?.GetParameters() is null or [] || PlainCode.OnlyStoresArguments(Constructor));
 
     private const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
@@ -66,9 +65,10 @@ internal sealed record RecordShape(ConstructorInfo? Constructor, IReadOnlyList<R
         var member = StandardContracts.MemberOf(property);
         var parameter = Array.Find(parameters, p => Fits(p, StringComparison.Ordinal))
             ?? Array.Find(parameters, p => Fits(p, StringComparison.OrdinalIgnoreCase));
-        return new(property.PropertyName!, member, property.PropertyType!, parameter?.Position ?? -1, property.Writable)
+        var isSet = property.Writable && parameter is null;
+        return new(property.PropertyName!, member, property.PropertyType!, parameter?.Position ?? -1, isSet)
         {
-            Changed = Array.Find(StandardContracts.ChangedIn(type), changed => changed.Contract == property),
+            HasPlainSetter = isSet && PlainCode.WrittenBy(member, type) is not null,
         };
 
         bool Fits(ParameterInfo candidate, StringComparison comparison) =>
@@ -82,19 +82,14 @@ internal sealed record RecordShape(ConstructorInfo? Constructor, IReadOnlyList<R
 /// <param name="Member">The property or field.</param>
 /// <param name="Type">Its type.</param>
 /// <param name="Parameter">The position of the constructor's parameter; -1 if there is none.</param>
-/// <param name="IsSet">Whether the member is set after the constructor has run, which may change the values that it gets.</param>
+/// <param name="IsSet">Whether the member is set after the constructor has run. One that the constructor gets isn't.</param>
 internal sealed record RecordMember(string Name, MemberInfo Member, Type Type, int Parameter, bool IsSet)
 {
-    /// <summary>The member, if its constructor or setter may change a value; otherwise null.</summary>
-    public MemberShape? Changed { get; init; }
-
     /// <summary>Whether messages contain the member. Others are computed from these.</summary>
     public bool IsWritten => Parameter >= 0 || IsSet;
 
-    /// <summary>Whether only the compiler has written the code that sets the member.</summary>
-    public bool HasTrivialSetter => Member is FieldInfo { IsInitOnly: false }
-        || (IsSet && Member is PropertyInfo { SetMethod: { } setter }
-            && setter.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false));
+    /// <summary>Whether it is set, and its setter only stores.</summary>
+    public bool HasPlainSetter { get; init; }
 
     /// <summary>Returns the member's value.</summary>
     public object? Get(object instance) =>

@@ -15,7 +15,7 @@ internal sealed class UnfinishedWork(LocalSingletons singletons, Membership memb
     /// <summary>An entity gets its stop message outside a hand-off.</summary>
     public void Expect(IActorRef entity) => _passivated.AddOrUpdate(entity, this);
 
-    public override bool CanBeAppliedTo(Type actorType) => !ActorInternals.IsOfAkka(actorType);
+    public override bool CanBeAppliedTo(Type actorType) => !Makers.IsOfAkka(actorType);
 
     public override void BeforeIncarnated(ActorBase actor, IActorContext context)
     {

@@ -74,6 +74,6 @@ internal sealed class WaitingRequests
     {
         var sender = SenderOf(envelope);
         var isOfFamily = _actor.Equals(sender) || ActorInternals.AncestorsOf(sender).Contains(_actor);
-        return !isOfFamily && !ActorInternals.IsOfAkka(envelope.Message.GetType());
+        return !isOfFamily && !Makers.IsOfAkka(envelope.Message.GetType());
     }
 }

@@ -14,8 +14,6 @@ namespace ActorUdp.Remote.Internals;
 /// </summary>
 internal static class ActorInternals
 {
-    public const string Company = "Akka.NET Team";
-
     private const string Persistent = $"{AkkaEntry.Persistence}.Eventsourced";
     private const string Handlers = "_pendingInvocations";
     private const string Timers = "Akka.Actor.Scheduler.TimerScheduler", Repeats = "<Repeat>k__BackingField";
@@ -24,7 +22,6 @@ internal static class ActorInternals
     // suspended one.
     private const int Open = 0, Closed = 1, Suspended = 4;
 
-    private static readonly ConcurrentDictionary<Assembly, bool> _assemblies = new();
     private static readonly ConcurrentDictionary<Type, FieldInfo[]> _keeping = new(), _timerFields = new();
 
     public static AkkaEntry[] Entries() =>
@@ -95,7 +92,7 @@ internal static class ActorInternals
     {
         var unread = new UnboundedMessageQueue();
         stopped.Mailbox!.MessageQueue.CleanUp(stopped.Self, unread);
-        var left = QueueOf(unread).Where(envelope => IsOfAkka(envelope.Message.GetType())
+        var left = QueueOf(unread).Where(envelope => Makers.IsOfAkka(envelope.Message.GetType())
             ? envelope.Message is IWrappedMessage && !IsTimer(envelope)
             : !IsStopMessage(envelope, stopped.Self)).ToArray();
         unread.CleanUp(stopped.Self, stopped.System.Mailboxes.DeadLetterMailbox.MessageQueue);
@@ -133,7 +130,7 @@ internal static class ActorInternals
         queued -= loops ? 1 : 0;
         foreach (var stash in FieldsOf(instance.GetType()).Select(field => field.GetValue(instance)).OfType<IStash>())
         {
-            if (!IsOfAkka(stash.GetType()) && stash is not AbstractStash)
+            if (!Makers.IsOfAkka(stash.GetType()) && stash is not AbstractStash)
                 continue;
             var only = stash is AbstractStash { Count: 1 } one ? MessagesOf(one).First : null;
             if (only is not null && IsOwn(only.Value, actor))
@@ -165,22 +162,17 @@ internal static class ActorInternals
         FieldOfPersistent($"a stash in a field of {Persistent}", typeof(IStash)),
     ];
 
-    /// <summary>Whether a type is from one of Akka's packages. Applications have such names, too.</summary>
-    public static bool IsOfAkka(Type type) => type.Assembly.FullName is ['A', 'k', 'k', 'a', '.' or ',', ..]
-        && _assemblies.GetOrAdd(
-            type.Assembly, static assembly => assembly.GetCustomAttribute<AssemblyCompanyAttribute>()?.Company == Company);
-
     public static bool IsPersistent(Type actor) =>
         Array.Exists(FieldsOf(actor), field => field.FieldType.IsAssignableTo(typeof(ICollection)));
 
     /// <summary>Whether a type of message is neither Akka's nor ActorUdp's.</summary>
-    public static bool IsOfApplication(Type type) =>
-        !IsOfAkka(type) && type.Assembly != typeof(ActorInternals).Assembly && type.Assembly != typeof(UdpTransport).Assembly;
+    public static bool IsOfApplication(Type type) => !Makers.IsOfAkka(type)
+        && type.Assembly != typeof(ActorInternals).Assembly && type.Assembly != typeof(UdpTransport).Assembly;
 
     /// <summary>The fields of a type with stashes, or with the handlers that wait until their events are stored.</summary>
     public static IEnumerable<FieldInfo> KeepingFieldsOf(Type? type) => AllFieldsOf(type)
         .Where(field =>
-            field.FieldType.IsAssignableTo(typeof(IStash)) || (field.Name == Handlers && IsOfAkka(field.DeclaringType!)));
+            field.FieldType.IsAssignableTo(typeof(IStash)) || (field.Name == Handlers && Makers.IsOfAkka(field.DeclaringType!)));
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Actor")]
     public static extern ActorBase? ActorOf(ActorCell cell);
@@ -202,7 +194,7 @@ internal static class ActorInternals
     private static StashedMessage? FirstStashed(object owner)
     {
         var stashes = FieldsOf(owner.GetType()).Select(field => field.GetValue(owner)).OfType<IStash>().ToArray();
-        if (Array.Find(stashes, stash => stash is not AbstractStash && IsOfAkka(stash.GetType())) is { } wrapper)
+        if (Array.Find(stashes, stash => stash is not AbstractStash && Makers.IsOfAkka(stash.GetType())) is { } wrapper)
             return FirstStashed(wrapper);
         return stashes.OfType<AbstractStash>().Select(FirstIn).FirstOrDefault(first => first is not null);
     }
@@ -210,7 +202,7 @@ internal static class ActorInternals
     /// <param name="owner">An actor, or the stash of a persistent actor, which wraps two others.</param>
     private static IEnumerable<AbstractStash> StashesOf(object? owner) => owner is null ? [] : FieldsOf(owner.GetType())
         .Select(field => field.GetValue(owner)).OfType<IStash>()
-        .Where(stash => stash is AbstractStash || IsOfAkka(stash.GetType()))
+        .Where(stash => stash is AbstractStash || Makers.IsOfAkka(stash.GetType()))
         .SelectMany(stash => stash is AbstractStash plain ? [plain] : StashesOf(stash));
 
     private static StashedMessage? FirstIn(AbstractStash stash)
@@ -231,7 +223,7 @@ internal static class ActorInternals
 
     // A public property of Akka.Persistence, which ActorUdp doesn't reference.
     private static bool IsRecovering(ActorBase instance) =>
-        Array.Find(FieldsOf(instance.GetType()), field => IsOfAkka(field.DeclaringType!))
+        Array.Find(FieldsOf(instance.GetType()), field => Makers.IsOfAkka(field.DeclaringType!))
             ?.DeclaringType!.GetProperty("IsRecovering")?.GetValue(instance) is true;
 
     private static bool IsTimer(Envelope envelope) =>
@@ -239,7 +231,7 @@ internal static class ActorInternals
 
     // Akka's parents and their helpers forward all other messages of the application, with the original sender.
     private static bool IsStopMessage(Envelope envelope, IActorRef actor) =>
-        envelope.Sender is ActorRefWithCell { Path: var path, Underlying.Props.Type: { } type } && IsOfAkka(type)
+        envelope.Sender is ActorRefWithCell { Path: var path, Underlying.Props.Type: { } type } && Makers.IsOfAkka(type)
         && (path.Equals(actor.Path.Parent) || actor.Path.Parent.Equals(path.Parent));
 
     private static bool IsOwn(Envelope envelope, IActorRef actor) => actor.Equals(envelope.Sender);

@@ -25,5 +25,5 @@ internal static class Envelopes
 
     private static bool HasTrivialGetter(Type envelope) => Array.TrueForAll(
         envelope.GetInterfaceMap(typeof(IWrappedMessage)).TargetMethods,
-        getter => ActorInternals.IsOfAkka(getter.DeclaringType!) || getter.IsDefined(typeof(CompilerGeneratedAttribute), false));
+        getter => Makers.IsOfAkka(getter.DeclaringType!) || getter.IsDefined(typeof(CompilerGeneratedAttribute), false));
 }

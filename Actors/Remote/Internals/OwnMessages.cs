@@ -23,7 +23,7 @@ internal static class OwnMessages
             return true;
         var package = type.Assembly.GetName().Name ?? "";
         var isOfRemoting = _packages.Any(name => package.StartsWith(name, StringComparison.Ordinal))
-            && ActorInternals.IsOfAkka(type);
+            && Makers.IsOfAkka(type);
         if (!isOfRemoting && type.Assembly != typeof(OwnMessages).Assembly)
             return false;
 

@@ -19,6 +19,6 @@ internal static class SharedActors
     public static bool IsRunning =>
         InternalCurrentActorCellKeeper.Current is { } cell && _isShared.GetOrAdd(cell.Props.Type, IsShared);
 
-    private static bool IsShared(Type actor) => ActorInternals.IsOfAkka(actor)
+    private static bool IsShared(Type actor) => Makers.IsOfAkka(actor)
         && Array.Exists(_prefixes, prefix => actor.FullName!.StartsWith(prefix, StringComparison.Ordinal));
 }

@@ -72,7 +72,7 @@ internal static class TraceInternals
             .. typeof(TraceInternals).GetMethods().Concat(typeof(ActorInternals).GetMethods())
                 .Select(EntryOf).OfType<AkkaEntry>(),
             AkkaEntry.That(
-                $"the company {ActorInternals.Company} in its assemblies", () => ActorInternals.IsOfAkka(typeof(ActorSystem))),
+                $"the company {Makers.CompanyOfAkka} in its assemblies", () => Makers.IsOfAkka(typeof(ActorSystem))),
             AkkaEntry.That($"the property {TaskMessage}.Exception", () => _taskException is not null),
             AkkaEntry.That($"the constructor of {Scheduled}", () => Wraps(_scheduled, typeof(object))),
             AkkaEntry.That(

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using Akka.Serialization;
 
 namespace ActorUdp.Remote.Serializers;
 
@@ -32,11 +33,11 @@ internal sealed class HyperionDepth(ExtendedActorSystem system, int maximumSize)
 
     public void Write(Action<Stream, object, object> writer, Stream stream, object value, object session)
     {
-        if (AkkaJsonSerializer.Outgoing is not null && SizeLimit.IsReached(stream, maximumSize))
+        if (SizeLimit.IsForNode && SizeLimit.IsReached(stream, maximumSize))
             throw SizeLimit.TooLarge(maximumSize);
-        if (value is nuint and not 0 && AkkaJsonSerializer.Outgoing is not null)
+        if (value is nuint and not 0 && SizeLimit.IsForNode)
             throw new NotSupportedException("Hyperion would turn a nuint into 0, and so damage a BigInteger above 31 bits.");
-        if (_depth == 0 && AkkaJsonSerializer.Outgoing is not null)
+        if (_depth == 0 && SizeLimit.IsForNode)
             HyperionLevels.CompareObjects(session, new SameObjects());
         Enter(new Writing(writer, stream, value, session));
     }
@@ -79,10 +80,10 @@ internal sealed class HyperionDepth(ExtendedActorSystem system, int maximumSize)
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private object? ContinueOnDeepStack(IStep step) => (_stack ??= new(system)).Run(() =>
+    private object? ContinueOnDeepStack(IStep step) => (_stack ??= new()).Continue(() =>
     {
         _depth = Shallow;
-        return step.Run();
+        return Serialization.WithTransport(system, step.Run);
     });
 
     private interface IStep

@@ -42,9 +42,11 @@ internal static class SerializerKinds
 
     private static SerializerKind Examine(Type type)
     {
+        if (type == typeof(FailureSerializer))
+            return SerializerKind.Composite;
         if (_ownAssemblies.Contains(type.Assembly.GetName().Name))
             return SerializerKind.SelfContained;
-        if (!ActorInternals.IsOfAkka(type))
+        if (!Makers.IsOfAkka(type))
             return SerializerKind.OfApplication;
         var isSelfContained = _selfContained.Contains(type) || type.FullName == SerializerInternals.Hyperion;
         return isSelfContained ? SerializerKind.SelfContained : SerializerKind.Composite;

@@ -14,11 +14,11 @@ internal static class ActorRoles
     public static ActorRole Of(Type actor) => _roles.GetOrAdd(actor, static type => type switch
     {
         _ when _packages.Contains(type.Assembly.GetName().Name) => ActorRole.Transport,
-        _ when !ActorInternals.IsOfAkka(type) || type == typeof(Act) => ActorRole.Application,
+        _ when !Makers.IsOfAkka(type) || type == typeof(Act) => ActorRole.Application,
         _ => TraceInternals.RoleOf(type),
     });
 
     /// <summary>Whether a message is Akka's own, and not an envelope around one of the application.</summary>
     public static bool IsOfAkka(object message) =>
-        Envelopes.Open(message) is { } inner && ActorInternals.IsOfAkka(inner.GetType());
+        Envelopes.Open(message) is { } inner && Makers.IsOfAkka(inner.GetType());
 }

@@ -107,7 +107,7 @@ internal sealed class ActorTraces : ITraces
             // An application may rely on the type of its own queues. Log events have their own trace context.
             var queue = type.Create(owner, system);
             var innermost = (queue as Messaging.IWrappedQueue)?.Inner ?? queue;
-            if (!ActorInternals.IsOfAkka(innermost.GetType()) || queue is ILoggerMessageQueueSemantics
+            if (!Makers.IsOfAkka(innermost.GetType()) || queue is ILoggerMessageQueueSemantics
                 || (owner as ActorRefWithCell)?.Underlying?.Props.Type is not { } actor
                 || ActorRoles.Of(actor) is var role && role == ActorRole.Transport)
             {

@@ -99,7 +99,7 @@ internal sealed class KeptTraces
         _fields.GetOrAdd(owner.GetType(), static type => [.. ActorInternals.KeepingFieldsOf(type)])
         .Select(field => field.GetValue(owner))
         .SelectMany(part =>
-            part is IStash and not AbstractStash && ActorInternals.IsOfAkka(part.GetType()) ? PartsOf(part) : [part]);
+            part is IStash and not AbstractStash && Makers.IsOfAkka(part.GetType()) ? PartsOf(part) : [part]);
 
     private readonly record struct Kept(MessageTrace? Trace, DateTime Since);
 

@@ -65,7 +65,7 @@ internal sealed class TracedTurn
     {
         // Timers wrap their messages.
         while (message is IWrappedMessage wrapped and INoSerializationVerificationNeeded
-            && ActorInternals.IsOfAkka(message.GetType()))
+            && Makers.IsOfAkka(message.GetType()))
         {
             message = wrapped.Message;
         }

@@ -50,7 +50,7 @@ internal static class HeavyMessages
         return new() { ["kept"] = kept };
 
         [MethodImpl(MethodImplOptions.NoInlining)]
-        void Write() => json.ToCorrectedBinary(message);
+        void Write() => json.Write(message).Dispose();
     }
 
     private static ExtendedActorSystem Start(string format)

@@ -1,12 +1,14 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Numerics;
 using System.Reflection;
+using Newtonsoft.Json;
 
 namespace ActorUdp.Specs.FastMessages.Drawn;
 
 /// <summary>
 /// Draws a value. Two drawings with the same seed give the value that is sent, and the one that must arrive. No serializer
-/// takes part in that.
+/// of ours takes part in that.
 /// </summary>
 /// <param name="seed">Determines the value.</param>
 /// <param name="stage">Which of them to draw.</param>
@@ -61,11 +63,6 @@ public sealed class Drawing(int seed, Stage stage, Mask? mask = null)
     /// <summary>The types of .NET and the enums that can be drawn.</summary>
     public static IEnumerable<Type> SimpleTypes => _simple.Keys;
 
-    /// <summary>
-    /// Whether a converter also reads a value in a member of type <see cref="object"/>. It does if the sender has named the type.
-    /// </summary>
-    public bool ReadsUndeclared { get; init; }
-
     public Stage Stage => stage;
 
     /// <summary>Whether the JSON contract has been applied.</summary>
@@ -87,13 +84,22 @@ public sealed class Drawing(int seed, Stage stage, Mask? mask = null)
     {
         var value = Unmasked(type, isDeclared);
         var own = mask?.Target == type ? mask : null;
-        if (own is not null && (own.CanWrite || isDeclared || ReadsUndeclared))
+        if (own is not null && (own.CanWrite || isDeclared))
             value = Masked(value);
-
-        // Such a converter writes a number and can't read, so nothing says which enum that was.
-        var isOnlyWritten = own is { CanRead: false } || type == typeof(Grade);
-        return HasArrived && isOnlyWritten && !isDeclared && value is Enum ? Convert.ToInt64(value, null) : value;
+        return HasArrived && !isDeclared ? AsObject(value) : value;
     }
+
+    /// <summary>A simple value in a member of type <see cref="object"/> has the type that Akka's JSON gives it.</summary>
+    private static object? AsObject(object? value) => value switch
+    {
+        Enum or byte => Convert.ToInt64(value, CultureInfo.InvariantCulture),
+        ulong or BigInteger => JsonConvert.DeserializeObject($"{value}"),
+        DateTimeOffset time => time.LocalDateTime,
+        TimeOnly { Second: not 0 } or DateOnly { DayNumber: 0 } => $"{value:O}",
+        string or char or double or Guid or TimeSpan or TimeOnly or DateOnly or Uri or Version =>
+            JsonConvert.DeserializeObject(JsonConvert.SerializeObject(value)),
+        _ => value,
+    };
 
     private T Masked<T>(T value) => HasArrived ? (T)Mask.Apply(value)! : value;
 

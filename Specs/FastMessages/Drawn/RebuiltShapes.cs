@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Net.Mail;
 using System.Text;
 using Akka.Util;
 using MemoryPack;
@@ -17,7 +16,8 @@ public sealed partial class Doubled<T>(T value, int number)
 
     public int Number { get; } = number * 2;
 
-    public static Doubled<T> Draw(Drawing draw) => new(draw.Next<T>(), draw.OneOf(0, 0, 3));
+    public static Doubled<T> Draw(Drawing draw) =>
+        new(draw.Next<T>(), draw.OneOf(0, 0, 3) * (draw.HasArrived ? 2 : 1));
 }
 
 [MemoryPackable]
@@ -27,10 +27,18 @@ public sealed partial class Incremented<T>
 
     public int Number { get; set => field = value + 1; }
 
-    public static Incremented<T> Draw(Drawing draw) => new() { Value = draw.Next<T>(), Number = draw.OneOf(-1, 0, 3) };
+    public static Incremented<T> Draw(Drawing draw)
+    {
+        var drawn = new Incremented<T> { Value = draw.Next<T>(), Number = draw.OneOf(-1, 0, 3) };
+
+        // The receiver's setter runs, too, unless the value is zero.
+        if (draw.HasArrived && drawn.Number != 0)
+            drawn.Number = drawn.Number;
+        return drawn;
+    }
 }
 
-/// <summary>Akka's reader uses the constructor that doesn't set the value.</summary>
+/// <summary>Akka's reader uses the constructor that doesn't set the value, which is no plain data.</summary>
 public sealed class Held<T>
 {
     public Held()
@@ -41,7 +49,11 @@ public sealed class Held<T>
 
     public Hidden<T>? Content { get; }
 
-    public static Held<T> Draw(Drawing draw) => new(Hidden<T>.Of(draw.Next<T>()));
+    public static Held<T> Draw(Drawing draw)
+    {
+        var content = Hidden<T>.Of(draw.Next<T>());
+        return draw.HasArrived ? new() : new(content);
+    }
 }
 
 /// <summary>The parameter of its constructor is no member.</summary>
@@ -67,37 +79,23 @@ public sealed class Ordered(SortedSet<int> numbers)
 
     public SortedSet<int> Numbers => InOrder(_order);
 
-    public static Ordered Draw(Drawing draw) => new(InOrder(draw.OneOf<List<int>>([], [1, 2], [2, 1], [2, 0, 1])));
+    // The comparer isn't sent.
+    public static Ordered Draw(Drawing draw)
+    {
+        var order = draw.OneOf<List<int>>([], [1, 2], [2, 1], [2, 0, 1]);
+        return new(draw.HasArrived ? [.. order] : InOrder(order));
+    }
 
     private static SortedSet<int> InOrder(List<int> order) =>
         new(order, Comparer<int>.Create((first, second) => order.IndexOf(first) - order.IndexOf(second)));
 }
 
-/// <summary>Has classes of .NET and Akka that Akka's reader can't create, in members without a setter.</summary>
-public sealed class OfLibraries
+/// <summary>Has classes of .NET and Akka that Akka's reader can't create.</summary>
+public sealed record OfLibraries(Encoding? Encoding, StringComparer? Comparer, BitArray? Bits, Try<int>? Result)
 {
-    public OfLibraries()
-    {
-    }
-
-    private OfLibraries(Drawing draw)
-    {
-        Encoding = draw.OneOf(null, Encoding.UTF8, Encoding.Unicode);
-        Comparer = draw.OneOf(null, StringComparer.OrdinalIgnoreCase);
-        Address = draw.OneOf(null, new MailAddress("a@example.com", "Ann"));
-        Bits = draw.OneOf(null, new BitArray([true, false]));
-        Result = draw.OneOf(null, new Try<int>(draw.Next<int>()), new Try<int>(new TimeoutException("late")));
-    }
-
-    public Encoding? Encoding { get; } = Encoding.UTF8;
-
-    public StringComparer? Comparer { get; }
-
-    public MailAddress? Address { get; }
-
-    public BitArray? Bits { get; }
-
-    public Try<int>? Result { get; }
-
-    public static OfLibraries Draw(Drawing draw) => new(draw);
+    public static OfLibraries Draw(Drawing draw) => new(
+        draw.OneOf(null, Encoding.UTF8, Encoding.Unicode),
+        draw.OneOf(null, StringComparer.OrdinalIgnoreCase),
+        draw.OneOf(null, new BitArray([true, false])),
+        draw.OneOf(null, new Try<int>(draw.Next<int>()), new Try<int>(new TimeoutException("late"))));
 }

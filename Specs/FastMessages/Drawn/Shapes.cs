@@ -111,13 +111,14 @@ public sealed partial class Initial<T>
         new() { Value = draw.Next<T>(), IsOn = draw.Next<bool>(), Note = draw.Next<string>() };
 }
 
-/// <summary>The constructor has an initial value for its parameter, and the sender overwrites that.</summary>
+/// <summary>The constructor has an initial value for its parameter, and has the last word at the receiver.</summary>
 [MemoryPackable]
 public sealed partial record Defaulted<T>(T Value, string? Note)
 {
     public string? Note { get; init; } = Note ?? "initial";
 
-    public static Defaulted<T> Draw(Drawing draw) => new(draw.Next<T>(), null) { Note = draw.Next<string>() };
+    public static Defaulted<T> Draw(Drawing draw) =>
+        draw.HasArrived ? new(draw.Next<T>(), draw.Next<string>()) : new(draw.Next<T>(), null) { Note = draw.Next<string>() };
 }
 
 [MemoryPackable]

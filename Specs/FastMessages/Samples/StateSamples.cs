@@ -63,7 +63,7 @@ public sealed class NormalizingSetter
     }
 }
 
-public sealed class ClampingSetter
+public sealed class ClampingSetter : ILikeDotNetty
 {
     private int _volume = 50;
 

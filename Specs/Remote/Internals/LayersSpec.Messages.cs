@@ -14,6 +14,23 @@ public sealed partial class LayersSpec
     private static readonly Lazy<FileGraph> _usedFiles = new(() => new("Remote/Messages"));
 
     [Fact]
+    public void No_cycle_in_the_serializer_has_more_than_eight_files()
+    {
+        var largest = new FileGraph("Json").FindLargestCycle();
+
+        // Compiled code follows the types inside each other, so the search must find a cycle.
+        Assert.True(largest.Length is > 1 and <= LargestCycle, string.Join(", ", largest));
+    }
+
+    [Fact]
+    public void The_serializer_only_knows_Akka_and_Newtonsoft() => Assert.Equal(
+        ["Akka", "Newtonsoft.Json"],
+        typeof(ActorUdp.Json.FastJsonSerializer).Assembly.GetReferencedAssemblies()
+            .Select(assembly => assembly.Name!)
+            .Where(name => !name.StartsWith("System", StringComparison.Ordinal))
+            .Order());
+
+    [Fact]
     public void No_cycle_in_the_path_of_messages_has_more_than_eight_files()
     {
         var largest = _usedFiles.Value.FindLargestCycle();

@@ -10,9 +10,9 @@ public sealed partial class OneDoorSpec
     [
         ("Continuations.cs", "Fields.Read(continuation"),
         ("Exclusions.cs", "\"Akka.TestKit\""),
-        ("MemberShape.cs", "[nameof(Exception."),
         ("NodeStatus.cs", "Path = \"Akka.Remote\""),
         ("PackedMembers.cs", "<{member.Name}>k__BackingField"),
+        ("PlainCode.cs", "k__BackingField"),
         ("Probes.cs", "Fields."),
         ("RealTimer.cs", "Fields."),
         ("RelayActivity.cs", "typeof(Activity).GetField"),

@@ -85,7 +85,7 @@ public sealed class ApplicationCodeSpec(DefaultFormatSpec.Shared shared) : IClas
 
     [Fact]
     public void An_object_with_a_finalizer_inside_a_constructor_is_created_once() =>
-        Assert.False(ActorUdp.Remote.Serializers.TrivialCode.Is(typeof(Owning).GetConstructor([]), typeof(Owning)));
+        Assert.False(ActorUdp.Json.TrivialCode.Is(typeof(Owning).GetConstructor([]), typeof(Owning)));
 
     private static List<Item> Items(int count) => [.. Enumerable.Range(1, count).Select(id => new Item(id))];
 

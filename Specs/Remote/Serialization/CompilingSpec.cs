@@ -1,5 +1,5 @@
+using ActorUdp.Json;
 using ActorUdp.Remote;
-using ActorUdp.Remote.Serializers;
 using ActorUdp.TestKit;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Converters;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections;
 using System.Collections.Concurrent;
+using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
 using System.ComponentModel;
@@ -34,37 +35,66 @@ public static class LostValues
             new Options { Retries = 0, Name = null, Tags = null, Limit = null, Level = 0 },
         ["a struct's default over an initial value"] = () => new Options { Id = default, Codes = default, Timeout = default },
         ["an initial value beside parameters"] = () => new Booking("a") { IsOpen = false },
-        ["null over what a constructor makes of it"] = () => new Limited(5) { Limit = null },
         ["an initial value of a nullable struct"] = () => new One<Attempts?>(new() { Limit = 0 }),
-        ["a document of Newtonsoft"] = () => new One<JObject>(new() { ["at"] = new JArray("2027-01-02T03:04:05.0Z", 1.5m, 2f) }),
         ["Lazy"] = () => new One<Lazy<int>>(new(5)),
-        ["collections without a type of items"] = () => new Two<ArrayList, Hashtable>([1, _id], new() { [1] = (byte)2 }),
         ["an initial value of a base class"] = () => new Rush { SendsMail = false },
         ["an initial value that a method sets"] = () => new Prepared { Size = 0 },
-        ["an initial value behind a getter"] = () => new Fallback { Size = 0 },
-        ["an initial value of a callback"] = () => new Initialized { Size = 0 },
         ["an initial value of a struct"] = () => new One<Attempts[]>([new() { Limit = 0 }, new()]),
-        ["a struct that only has its initial values"] = () => new One<Attempts>(new()),
         ["an initial value of items"] = () => new One<HashSet<Options>>([new() { SendsMail = false, Tags = null }]),
         ["an initial value inside a converter"] = () => new One<Sealed>(new(new Options { SendsMail = false })),
         ["an initial value inside a surrogate"] = () => new One<object>(new Handle(false)),
+        ["the first day in an optional DateOnly"] = () => new Two<DateOnly?, DateOnly?>(DateOnly.MinValue, null),
+        ["the seconds of a TimeOnly"] = () => new One<TimeOnly>(new(9, 8, 7, 6)),
+        ["Memory"] = () => new Two<Memory<byte>, ReadOnlyMemory<char>?>(new byte[] { 1, 2 }, "*/".ToCharArray()),
+        ["Memory of objects"] = () => new One<object>(new ReadOnlyMemory<object>([1, new Options { SendsMail = false }])),
+        ["ArraySegment"] = () => new Two<ArraySegment<byte>, IReadOnlyList<int>>(new([1, 2]), new ArraySegment<int>([3])),
+        ["ReadOnlySequence"] = () => new One<ReadOnlySequence<byte>>(new([1, 2])),
+        ["Range and Rune"] = () => new Two<Range, Rune>(1..^2, new('a')),
+        ["stacks"] = () => new Two<Stack<int>, ConcurrentStack<int>>(new([1, 2]), new([1, 2])),
+        ["an immutable stack"] = () => new One<IImmutableStack<int>>(ImmutableStack.Create(1, 2)),
+        ["a dictionary that can't be changed"] = () =>
+            new One<ReadOnlyDictionary<string, int>>(new(new Dictionary<string, int> { ["a"] = 1 })),
+        ["properties without setters"] = () => new Happened(),
+        ["properties that only another constructor sets"] = () => new Entry("a", 2, new("b", 1, 2)),
+        ["zero in a property without a setter"] = () => new Entry(null, 0, null),
+        ["a getter that returns a field"] = () => Maybe.Of(5),
+        ["collections without setters"] = () => new Basket().With(new("a", 1, 2)),
+        ["collections without setters beside parameters"] = () => new Shelf("a") { Tags = { "b" } },
+        ["a computed query beside parameters"] = () => new Queried([1, 2]),
+        ["the identifiers of a trace"] = () => new One<ActivityContext>(
+            new(ActivityTraceId.CreateFromString($"{_id:N}"), ActivitySpanId.CreateFromString("0123456789abcdef"), default)),
+        ["StringValues"] = () => new One<StringValues>(new(["a", "b"])),
+        ["a union"] = () =>
+            new Two<Answer, List<Answer>>(new Line("a", 1, 2), [0, _id, Level.High, "2027-01-02T03:04:05Z", default]),
+        ["a union as a message"] = () => (Answer)_id,
+        ["a union in a readonly field"] = () => new Held<Answer>(Level.High),
+        ["the numbers of .NET 11"] = () => new Two<Two<Decimal32, Decimal64>, Two<Decimal128, BFloat16>>(
+            new(Decimal32.Parse("1.5"), Decimal64.Parse("19.99")), new(Decimal128.Parse("1.2345"), (BFloat16)1.5f)),
+        ["frozen collections"] = () => new Two<FrozenSet<string>, FrozenDictionary<string, int>>(
+            ["a"], new Dictionary<string, int> { ["a"] = 0 }.ToFrozenDictionary()),
+        ["an immutable dictionary"] = () =>
+            new One<IImmutableDictionary<string, int>>(ImmutableDictionary.CreateRange([KeyValuePair.Create("a", 1)])),
+        ["keys that are no texts"] = () =>
+            new One<Dictionary<(int, string), Options>>(new() { [(0, "a")] = new() { Retries = 0 } }),
+        ["an empty option in a list"] = () => new One<List<Option<int>>>([Option<int>.None, Option<int>.Create(0)]),
+    };
+
+    /// <summary>Akka's JSON changes these, too, or can't read them. The rules don't cover them.</summary>
+    public static Dictionary<string, Func<object>> LeftToAkka { get; } = new()
+    {
+        ["null over what a constructor makes of it"] = () => new Limited(5) { Limit = null },
+        ["a document of Newtonsoft"] = () => new One<JObject>(new() { ["at"] = new JArray("2027-01-02T03:04:05.0Z", 1.5m, 2f) }),
+        ["collections without a type of items"] = () => new Two<ArrayList, Hashtable>([1, _id], new() { [1] = (byte)2 }),
+        ["an initial value behind a getter"] = () => new Fallback { Size = 0 },
+        ["an initial value of a callback"] = () => new Initialized { Size = 0 },
+        ["a struct that only has its initial values"] = () => new One<Attempts>(new()),
         ["DefaultValue"] = () => new Declared { Size = 5, Name = "x", Long = 7 },
         ["DefaultValue of a parameter"] = () => new DeclaredParameter(true),
         ["negative zero"] = () => new Two<double, float>(-0.0, -0.0f),
         ["the scale of zero"] = () => new Amount { Value = 0.00m },
         ["the scale of a nullable decimal"] = () => new One<decimal?[]>([5m, 5.0m, 0m]),
         ["the kind of the first time"] = () => new One<DateTime>(new(0, DateTimeKind.Utc)),
-        ["the first day in an optional DateOnly"] = () => new Two<DateOnly?, DateOnly?>(DateOnly.MinValue, null),
-        ["the seconds of a TimeOnly"] = () =>
-            new Two<TimeOnly, Dictionary<TimeOnly, int>>(new(9, 8, 7, 6), new() { [new(1, 2, 3)] = 1 }),
         ["half of a surrogate pair"] = () => new Two<string, char>("a\uFFFD\U0001F600\ud83d*/", '\ude00'),
-        ["Memory"] = () => new Two<Memory<byte>, ReadOnlyMemory<char>?>(new byte[] { 1, 2 }, "*/".ToCharArray()),
-        ["Memory of objects"] = () => new One<object>(new ReadOnlyMemory<object>([_id, new Options { SendsMail = false }])),
-        ["ArraySegment"] = () => new Two<ArraySegment<byte>, IReadOnlyList<int>>(new([1, 2]), new ArraySegment<int>([3])),
-        ["ReadOnlySequence"] = () => new One<ReadOnlySequence<byte>>(new([1, 2])),
-        ["Range and Rune"] = () => new Two<Range, Rune>(1..^2, new('a')),
-        ["stacks"] = () => new Two<Stack<int>, ConcurrentStack<int>>(new([1, 2]), new([1, 2])),
-        ["an immutable stack"] = () => new One<IImmutableStack<int>>(ImmutableStack.Create(1, 2)),
         ["numbers as objects"] = () => new One<object[]>([(byte)1, (short)2, 3u, 4UL, new BigInteger(5), double.NaN, Level.High]),
         ["texts as objects"] = () =>
             new One<List<object>>([_id, 'c', TimeSpan.FromHours(1), new Uri("akka://a/b"), new Version(1, 2), typeof(int)]),
@@ -79,27 +109,30 @@ public static class LostValues
             new One<Dictionary<object, int>>(new() { [1] = 1, ["1"] = 2, [_id] = 3, [new Line("a", 1, 2)] = 4 }),
         ["keys that Newtonsoft reserves"] = () =>
             new One<Dictionary<string, string>>(new() { ["$id"] = "7", ["$key:"] = "a", ["b"] = "c" }),
-        ["a dictionary that can't be changed"] = () =>
-            new One<ReadOnlyDictionary<string, int>>(new(new Dictionary<string, int> { ["a"] = 1 })),
         ["a collection with initial items"] = () => new One<Tagged>(["b"]),
-        ["properties without setters"] = () => new Happened(),
-        ["properties that only another constructor sets"] = () => new Entry("a", 2, new("b", 1, 2)),
-        ["zero in a property without a setter"] = () => new Entry(null, 0, null),
-        ["a getter with a condition"] = () => new Two<Maybe, Option<int>>(Maybe.Of(5), Option<int>.Create(0)),
-        ["collections without setters"] = () => new Basket().With(new("a", 1, 2)),
-        ["collections without setters beside parameters"] = () => new Shelf("a") { Tags = { "b" } },
         ["a computed collection beside parameters"] = () => new Aliased([1]),
-        ["a computed query beside parameters"] = () => new Queried([1, 2]),
         ["objects that a computed property has first"] = () => new Filtered { Lines = [new("a", 1, 2), new("b", 2, 3)] },
         ["a cycle through a constructor"] = () => Parent.WithChild(),
-        ["the identifiers of a trace"] = () => new One<ActivityContext>(
-            new(ActivityTraceId.CreateFromString($"{_id:N}"), ActivitySpanId.CreateFromString("0123456789abcdef"), default)),
-        ["StringValues"] = () => new One<StringValues>(new(["a", "b"])),
+        ["a view of a list, and a list that is created late"] = () => new Viewed().With(1),
     };
+
+    public union Answer(int, string, Guid, Level, Line);
 
     public sealed record One<T>(T Value);
 
     public sealed record Two<T1, T2>(T1 First, T2 Second);
+
+    /// <summary>Akka's reader uses the constructor that doesn't set the value.</summary>
+    public sealed class Held<T>
+    {
+        public Held()
+        {
+        }
+
+        internal Held(T value) => Value = value;
+
+        public T? Value { get; }
+    }
 
     public record Options
     {
@@ -255,42 +288,52 @@ public static class LostValues
 
     public sealed class Maybe
     {
-        private int _value;
+        private readonly int _value;
+
+        public Maybe()
+        {
+        }
+
+        private Maybe(int value) => _value = value;
 
         public bool HasValue { get; private set; }
 
-        public int Value => HasValue ? _value : 0;
+        public int Value => _value;
 
-        public static Maybe Of(int value) => new() { _value = value, HasValue = true };
+        public static Maybe Of(int value) => new(value) { HasValue = true };
     }
 
     public sealed class Basket
     {
         private readonly List<Line> _shown = [];
-        private readonly List<int> _wrapped = [];
-        private readonly HashSet<int> _copied = [];
-        private List<int>? _lazy;
 
         public List<Line> Lines { get; } = [];
 
-        public Dictionary<string, int> Counts { get; } = new(StringComparer.OrdinalIgnoreCase);
+        public Dictionary<string, int> Counts { get; } = [];
 
         public IReadOnlyList<Line> Shown => _shown;
-
-        public IReadOnlyList<int> Wrapped => _wrapped.AsReadOnly();
-
-        public IEnumerable<int> Copied => _copied.ToArray();
-
-        public List<int> Lazy => _lazy ??= [];
 
         public Basket With(Line line)
         {
             Lines.Add(line);
             Counts[line.Article!] = 1;
             _shown.Add(line);
-            _wrapped.Add(1);
-            _copied.Add(2);
-            Lazy.Add(3);
+            return this;
+        }
+    }
+
+    public sealed class Viewed
+    {
+        private readonly List<int> _wrapped = [];
+
+        public IReadOnlyList<int> Wrapped => _wrapped.AsReadOnly();
+
+        public List<int> Late => field ??= [];
+
+        public Viewed With(int number)
+        {
+            _wrapped.Add(number);
+            Late.Add(number);
             return this;
         }
     }

@@ -1,6 +1,6 @@
 using System.Text;
+using ActorUdp.Json;
 using ActorUdp.Remote;
-using ActorUdp.Remote.Serializers;
 using Akka.Actor.Setup;
 using Akka.Serialization;
 

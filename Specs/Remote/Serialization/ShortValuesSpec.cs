@@ -1,6 +1,6 @@
 using System.Text;
+using ActorUdp.Json;
 using ActorUdp.Remote;
-using ActorUdp.Remote.Serializers;
 using Newtonsoft.Json;
 
 namespace ActorUdp.Specs.Remote.Json;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Reflection.Emit;
-using ActorUdp.Remote.Internals;
+using ActorUdp.Json;
 using ActorUdp.Remote.Messages;
 using ActorUdp.TestKit;
 using Akka.Dispatch.MessageQueues;
@@ -167,8 +167,8 @@ public sealed class SpanSpec(TracedNodes nodes) : NodesSpec
     {
         var assembly = AssemblyBuilder.DefineDynamicAssembly(new("Akka.Shop"), AssemblyBuilderAccess.Run);
 
-        Assert.False(ActorInternals.IsOfAkka(assembly.DefineDynamicModule("Shop").DefineType("Customer").CreateType()));
-        Assert.True(ActorInternals.IsOfAkka(typeof(Akka.Persistence.Eventsourced)));
+        Assert.False(Makers.IsOfAkka(assembly.DefineDynamicModule("Shop").DefineType("Customer").CreateType()));
+        Assert.True(Makers.IsOfAkka(typeof(Akka.Persistence.Eventsourced)));
     }
 
     [Fact]

@@ -14,6 +14,7 @@ internal sealed class AkkaCalls(LocalNode local, DeadLetterLog deadLetters)
             .IsOrdinary);
 
     private readonly OrderedCalls _waiting = new(work => local.Control.Execute(work));
+    private readonly LostValuesLog _losses = LostValuesLog.Of(local.System);
 
     /// <summary>Whether calls wait.</summary>
     public bool HasWaiting => !_waiting.IsEmpty;
@@ -21,6 +22,7 @@ internal sealed class AkkaCalls(LocalNode local, DeadLetterLog deadLetters)
     /// <summary>Sends a message. Returns false if the caller must report it, because Akka's remoting has shut down.</summary>
     public bool TrySend(object message, IActorRef? sender, RemoteActorRef recipient)
     {
+        _losses.OnSendingToAkka(Envelopes.Open(message).GetType(), recipient.Path.Address);
         if (_isDirect.Value)
             return TrySendNow(message, sender, recipient);
         SendLater(message, sender, recipient);

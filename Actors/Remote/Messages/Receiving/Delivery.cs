@@ -105,7 +105,7 @@ internal sealed class Delivery(
         type.Deserialize(_local.System, encoder.Protobuf, payload, encoder.Formats);
 
     // A method of its own, so that other messages allocate no closure.
-    private object ReadDeep(InboundPart type, byte[] payload) => DeepStack.Run(_local.System, () => Read(type, payload))!;
+    private object ReadDeep(InboundPart type, byte[] payload) => DeepStack.Run(() => Read(type, payload))!;
 
     private object DeserializeInTurn(InboundPart type, byte[] payload)
     {
@@ -219,7 +219,7 @@ internal sealed class Delivery(
     }
 
     // Akka calls itself for each element.
-    private void SelectDeep(ActorSelection selection, object message, IActorRef sender) => DeepStack.Run(_local.System, () =>
+    private void SelectDeep(ActorSelection selection, object message, IActorRef sender) => DeepStack.Run(() =>
     {
         selection.Tell(message, sender);
         return null;

@@ -128,7 +128,7 @@ internal static class MessageLimits
     {
         if (envelope == _lastOfAkka || envelope == typeof(ActorSelectionMessage))
             return true;
-        if (!ActorInternals.IsOfAkka(envelope))
+        if (!Makers.IsOfAkka(envelope))
             return false;
         _lastOfAkka = envelope;
         return true;

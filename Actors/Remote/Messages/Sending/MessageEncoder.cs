@@ -169,15 +169,15 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
             return Payloads.Copy(serializer.ToBinary(message));
 
         // Akka's serializers pass the application's messages inside theirs to the one for JSON.
-        var outer = AkkaJsonSerializer.Outgoing;
-        AkkaJsonSerializer.Outgoing = message;
+        var outer = SizeLimit.IsForNode;
+        SizeLimit.IsForNode = true;
         try
         {
             return serializer.ToBinary(message);
         }
         finally
         {
-            AkkaJsonSerializer.Outgoing = outer;
+            SizeLimit.IsForNode = outer;
         }
     }
 
