@@ -40,9 +40,9 @@ namespace Shop
     /// <summary>Stays JSON.</summary>
     public sealed record Report(Fast.Details Details, Half Share, Int128 Total);
 
-    /// <summary>Has values that only arrive with the corrections of JSON.</summary>
+    /// <summary>Has values that Akka's JSON loses.</summary>
     public sealed record Options(
-        bool SendsMail, object Key, Stack<int> Undo, ReadOnlyMemory<byte> Token, Dictionary<(int, int), string> Seats)
+        bool SendsMail, Guid Key, Stack<int> Undo, ReadOnlyMemory<byte> Token, Dictionary<(int, int), string> Seats)
     {
         public bool IsOpen { get; init; } = true;
 
