@@ -95,7 +95,7 @@ public sealed class Drawing(int seed, Stage stage, Mask? mask = null)
         Enum or byte => Convert.ToInt64(value, CultureInfo.InvariantCulture),
         ulong or BigInteger => JsonConvert.DeserializeObject($"{value}"),
         DateTimeOffset time => time.LocalDateTime,
-        TimeOnly { Second: not 0 } or DateOnly { DayNumber: 0 } => $"{value:O}",
+        TimeOnly { Second: not 0 } or TimeOnly { Ticks: 0 } or DateOnly { DayNumber: 0 } => $"{value:O}",
         string or char or double or Guid or TimeSpan or TimeOnly or DateOnly or Uri or Version =>
             JsonConvert.DeserializeObject(JsonConvert.SerializeObject(value)),
         _ => value,
