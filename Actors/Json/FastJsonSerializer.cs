@@ -90,12 +90,8 @@ internal abstract class FastJsonSerializer : NewtonSoftJsonSerializer
     public JsonText Write(object message) => Write(message, MaximumSize, addsValues: true);
 
     /// <summary>Returns the cause of a <c>Status.Failure</c>; null: Akka's own format loses nothing, or is all we have.</summary>
-    public byte[]? TryWriteCause(Exception cause)
-    {
-        if (_adding is null || !ExceptionState.IsNeededFor(cause))
-            return null;
-        return _adding.TryWrite(cause, SizeLimit.IsForNode ? MaximumSize : int.MaxValue, isFailure: true);
-    }
+    public byte[]? TryWriteCause(Exception cause) =>
+        _adding?.TryWrite(cause, SizeLimit.IsForNode ? MaximumSize : int.MaxValue, isFailure: true);
 
     /// <summary>Reads the result of <see cref="TryWriteCause"/>. Returns null if that fails.</summary>
     public Exception? TryReadCause(byte[] bytes)

@@ -5,9 +5,7 @@ using Newtonsoft.Json.Linq;
 namespace ActorUdp.Json;
 
 /// <summary>Lets Newtonsoft write and read the values that Akka's JSON loses (docs/internals/json.md). Thread-safe.</summary>
-/// <param name="system">The actor system.</param>
-/// <param name="settings">Akka's settings, which may change between messages.</param>
-/// <param name="akkas">Akka's contracts.</param>
+/// <remarks>The application may change Akka's settings and contracts between messages.</remarks>
 internal sealed class AddingJson(ExtendedActorSystem system, JsonSerializerSettings settings, WatchedResolver akkas)
 {
     private readonly LostValuesLog _log = LostValuesLog.Of(system);
@@ -19,6 +17,8 @@ internal sealed class AddingJson(ExtendedActorSystem system, JsonSerializerSetti
     public byte[]? TryWrite(object value, int maximumSize, bool isFailure = false)
     {
         if (TryCreateSerializer() is not { } serializer)
+            return null;
+        if (isFailure && !ExceptionState.IsNeededFor((Exception)value, PlainOf(serializer).Originals))
             return null;
         var omitsZeros = serializer.DefaultValueHandling.HasFlag(DefaultValueHandling.Ignore);
         var omitsNull = serializer.NullValueHandling == NullValueHandling.Ignore;

@@ -86,7 +86,12 @@ internal static class PlainCode
             };
             if (!isPlain)
                 return false;
-            i += OperandLengthOf(operation);
+            i += operation switch
+            {
+                ILOpCode.Ldarg_s or ILOpCode.Ldloc_s or ILOpCode.Stloc_s => 1,
+                ILOpCode.Stfld or ILOpCode.Call or ILOpCode.Callvirt => sizeof(int),
+                _ => 0,
+            };
         }
         return true;
 
@@ -98,13 +103,6 @@ internal static class PlainCode
             _ => false,
         };
     }
-
-    private static int OperandLengthOf(ILOpCode operation) => operation switch
-    {
-        ILOpCode.Ldarg_s or ILOpCode.Ldloc_s or ILOpCode.Stloc_s => 1,
-        ILOpCode.Stfld or ILOpCode.Call or ILOpCode.Callvirt => sizeof(int),
-        _ => 0,
-    };
 
     private static MemberInfo? Resolve(MethodBase method, ReadOnlySpan<byte> token) =>
         method.Module.ResolveMember(BitConverter.ToInt32(token), method.DeclaringType!.GenericTypeArguments, null);

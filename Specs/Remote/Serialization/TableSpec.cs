@@ -7,6 +7,8 @@ using System.Security.Claims;
 using System.Text;
 using Akka.Util;
 using Newtonsoft.Json.Serialization;
+using Newtonsoft.Json;
+using JsonSerializer = Newtonsoft.Json.JsonSerializer;
 using static ActorUdp.Specs.Remote.Json.LostValues;
 using Claim = System.Security.Claims.Claim;
 
@@ -15,6 +17,8 @@ namespace ActorUdp.Specs.Remote.Json;
 /// <summary>The types of .NET, C# and Akka that Akka's JSON loses or can't read.</summary>
 public sealed class TableSpec(DefaultFormatSpec.Shared shared) : CopyingSpec(shared)
 {
+    private const string Secret = "4242 4242";
+
     [Fact]
     public void Encodings_arrive()
     {
@@ -129,6 +133,28 @@ public sealed class TableSpec(DefaultFormatSpec.Shared shared) : CopyingSpec(sha
         CheckValue(new MarkedException(5), copy => Assert.Equal(5, copy.Code));
 
     [Fact]
+    public void An_exception_sends_nothing_that_the_application_keeps_out_of_JSON()
+    {
+        Exception[] causes = [new ChoosingException { Token = Secret }, new HidingException { Token = Secret, Card = Secret }];
+
+        foreach (var (json, cause) in Both.SelectMany(json => causes.Select(cause => (json, cause))))
+        {
+            Assert.DoesNotContain(Secret, Encoding.UTF8.GetString(BytesOf(json, cause)), StringComparison.Ordinal);
+            Assert.DoesNotContain(Secret, Encoding.UTF8.GetString(json.TryWriteCause(cause) ?? []), StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public void A_cause_that_describes_itself_arrives_with_all_its_fields_or_as_with_Akka()
+    {
+        Assert.Null(CopyOf(new CountingException(3)));
+        Assert.Null(CopyOf(new InvalidOperationException("a", new CountingException(3)))!.InnerException);
+        Assert.Equal("a, b at ", CopyOf(new ListingException(["a", "b"], place: null))!.Message);
+
+        Exception? CopyOf(Exception cause) => Compiled.TryReadCause(Compiled.TryWriteCause(cause)!);
+    }
+
+    [Fact]
     public void A_failed_request_over_HTTP_keeps_its_status() => CheckValue(
         new HttpRequestException("a", inner: null, System.Net.HttpStatusCode.NotFound),
         copy => Assert.Equal(System.Net.HttpStatusCode.NotFound, copy.StatusCode));
@@ -167,6 +193,45 @@ public sealed class TableSpec(DefaultFormatSpec.Shared shared) : CopyingSpec(sha
             : base(message, new IOException("inner"))
         {
         }
+    }
+
+    [DataContract]
+    public sealed class ChoosingException : Exception
+    {
+        public string? Token { get; set; }
+    }
+
+    public sealed class HidingException : Exception
+    {
+        public string? Token { get; set; }
+
+        [JsonConverter(typeof(Masking))]
+        public string? Card { get; set; }
+
+        public bool ShouldSerializeToken() => Token is null;
+    }
+
+    public sealed class Masking : JsonConverter<string>
+    {
+        public override void WriteJson(JsonWriter writer, string? value, JsonSerializer serializer) => writer.WriteValue("***");
+
+        public override string? ReadJson(
+            JsonReader reader, Type objectType, string? existingValue, bool hasExistingValue, JsonSerializer serializer) =>
+            (string?)reader.Value;
+    }
+
+    public sealed class CountingException(int count) : Exception
+    {
+        public override string Message => $"{count} errors";
+    }
+
+    public sealed class ListingException(List<string> errors, string? place) : Exception
+    {
+        public List<string> Errors => errors;
+
+        public string? Place => place;
+
+        public override string Message => $"{string.Join(", ", errors)} at {place}";
     }
 
     public sealed class PrefixedException(string message) : Exception($"Failed: {message}");

@@ -90,6 +90,7 @@ public sealed class ValuesOnTheWaySpec : NodesSpec
 
         a.System.Serialization.Serialize(new Two<Viewed, Viewed>(new Viewed().With(1), new Viewed().With(2)));
         a.System.Serialization.Serialize(new Two<Viewed, Basket>(new Viewed().With(3), new Basket().With(new("a", 1, 2))));
+        a.System.Serialization.Serialize(new Held<IActorRef>(a.Provider.ResolveActorRef("akka.tcp://b@127.0.0.1:1/user/b")));
         a.System.Log.Warning("The end.");
 
         foreach (var expected in (string[])["Viewed.Wrapped", "Viewed.Late", "The end."])

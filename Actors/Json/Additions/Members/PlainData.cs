@@ -105,7 +105,7 @@ internal sealed class PlainData(IContractResolver originals)
     private Kind? Describe(Type type)
     {
         var contract = originals.ResolveContract(type);
-        var isOfAkka = Makers.IsOfAkka(type);
+        var isOfAkka = Makers.IsOfAkka(type) || type.IsAssignableTo(typeof(IActorRef));
         if ((contract.Converter is { } converter && !Makers.IsOfNewtonsoft(converter.GetType())) || _unions.CanConvert(type))
             return null;
         if (IsSimple(type, contract) || (isOfAkka && type.IsAssignableTo(typeof(ISurrogated))))

@@ -33,8 +33,8 @@ internal sealed record ReadMembers(PlainData Plain, bool StoresFields) : IMember
         property.Writable = !isFilled;
         property.NullValueHandling = NullValueHandling.Ignore;
         property.DefaultValueHandling = DefaultValueHandling.Include;
-        property.ValueProvider =
-            new Access(added.Stored!.GetValue, (target, value) => Session.Current?.Stored?.Add(added, value, target));
+        property.ValueProvider = new Access(
+            added.Stored!.GetValue, (owner, value) => Session.Current?.Stored?.Add(added, value, next => next == owner));
         if (Contracts.AllowsConverter(rule.Type))
             property.Converter = new Conversion(ReadStored);
 
@@ -44,8 +44,11 @@ internal sealed record ReadMembers(PlainData Plain, bool StoresFields) : IMember
             var outer = stored.Begin(isSkipped: !isReadByAkka);
             var value = isReadByAkka ? Read() : Session.TryRead(reader, added.Name, Read);
             var isWhole = stored.End(outer);
+            var depth = reader.Depth;
+
+            // Its owner doesn't exist yet, and is the first object that ends above the value.
             if (isFilled && isWhole && value is not null)
-                stored.Add(added, value, reader);
+                stored.Add(added, value, _ => reader.Depth < depth);
             return isFilled || isWhole ? value : null;
 
             object? Read() => rule.Property.Converter is { CanRead: true } converter

@@ -61,15 +61,9 @@ internal sealed class StoredValues(Func<Type, bool> isPlain)
 
     public (Place Place, int Waiting) Save() => (_place, _waiting?.Count ?? 0);
 
-    public void Add(AddedMember member, object? value, object owner) =>
-        (_waiting ??= []).Push((member, value, complete => ReferenceEquals(complete, owner)));
-
-    /// <summary>Adds a value whose owner doesn't exist yet. That is the first object that ends above the value.</summary>
-    public void Add(AddedMember member, object value, JsonReader reader)
-    {
-        var depth = reader.Depth;
-        (_waiting ??= []).Push((member, value, _ => reader.Depth < depth));
-    }
+    /// <summary>Lets a value wait for the first complete object that a function accepts as its owner.</summary>
+    public void Add(AddedMember member, object? value, Func<object, bool> isFor) =>
+        (_waiting ??= []).Push((member, value, isFor));
 
     /// <summary>Stores the values of an object.</summary>
     public void OnComplete(object owner)

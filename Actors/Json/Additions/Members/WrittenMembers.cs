@@ -87,8 +87,10 @@ internal sealed record WrittenMembers(PlainData Plain, bool StoresFields, bool O
             return null;
         if (!rule.IsReadonlyField)
             return "its getter does more than return a readonly field";
-        if (added?.Stored is null || !Plain.IsPlainValue(value))
+        if (!Plain.IsPlainValue(value))
             return "its value is no plain data";
+        if (added?.Stored is null)
+            return "its declared type, its owner or an attribute keeps it from being stored";
         return StoresFields ? null : "this node has a binder, or is in untrusted mode";
     }
 }

@@ -75,7 +75,7 @@ internal static class CollectionTable
             return null;
         if (type.FullName == "Microsoft.Extensions.Primitives.StringValues")
             return items => type.GetConstructor([typeof(string[])])!.Invoke([items.Cast<string>().ToArray()]);
-        return Generics.Call<Func<IEnumerable, object>>(typeof(CollectionTable), nameof(CreatorOfItems), type);
+        return TypeTable.Call<Func<IEnumerable, object>>(typeof(CollectionTable), nameof(CreatorOfItems), type);
     }
 
     /// <summary>Returns the substitute of a dictionary that is frozen, or whose keys are no texts; otherwise null.</summary>
@@ -86,7 +86,7 @@ internal static class CollectionTable
         var type = NameOf(contract);
         if (type.GenericTypeArguments is not [var key, _] || (FrozenOf(type) is null && (type.IsAbstract || IsText(key))))
             return null;
-        return Generics.Call<Substitute>(typeof(CollectionTable), nameof(SubstituteOfEntries), type);
+        return TypeTable.Call<Substitute>(typeof(CollectionTable), nameof(SubstituteOfEntries), type);
     }
 
     private static bool IsHidden(Type type) =>
@@ -119,7 +119,7 @@ internal static class CollectionTable
     private static Substitute SubstituteOfEntries<TKey, T>(Type type)
         where TKey : notnull
     {
-        return new([typeof(TKey[]), typeof(T[])], Take, parts => Create(Pairs((TKey[]?)parts[0] ?? [], (T[]?)parts[1] ?? [])));
+        return new([typeof(TKey[]), typeof(T[])], Take, parts => Create((TKey[]?)parts[0] ?? [], (T[]?)parts[1] ?? []));
 
         static object?[] Take(object dictionary)
         {
@@ -129,10 +129,9 @@ internal static class CollectionTable
             return [Array.ConvertAll(pairs, pair => pair.Key), Array.ConvertAll(pairs, pair => pair.Value)];
         }
 
-        static KeyValuePair<TKey, T>[] Pairs(TKey[] keys, T[] values) => [.. keys.Zip(values, KeyValuePair.Create)];
-
-        object Create(KeyValuePair<TKey, T>[] pairs)
+        object Create(TKey[] keys, T[] values)
         {
+            KeyValuePair<TKey, T>[] pairs = [.. keys.Zip(values, KeyValuePair.Create)];
             if (type == typeof(FrozenDictionary<TKey, T>))
                 return pairs.ToFrozenDictionary();
             if (type == typeof(ImmutableDictionary<TKey, T>))
@@ -148,15 +147,4 @@ internal static class CollectionTable
             return dictionary;
         }
     }
-}
-
-/// <summary>Calls generic methods for types that are only known at run time.</summary>
-internal static class Generics
-{
-    /// <summary>Calls the private static method that takes a type's arguments as its own. Null: there is none.</summary>
-    public static T? Call<T>(Type owner, string method, Type generic)
-        where T : class => Array.Exists(generic.GenericTypeArguments, argument => argument.IsByRefLike) ? null : (T?)owner
-            .GetMethod(method, generic.GenericTypeArguments.Length, BindingFlags.Static | BindingFlags.NonPublic, [typeof(Type)])?
-            .MakeGenericMethod(generic.GenericTypeArguments)
-            .Invoke(null, [generic]);
 }

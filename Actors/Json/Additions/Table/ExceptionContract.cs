@@ -6,21 +6,18 @@ namespace ActorUdp.Json;
 /// The contract of an exception, which has its <see cref="ExceptionState"/> in one more member. Akka's reader can't read a
 /// <c>[Serializable]</c> exception, and creates others like ordinary objects. Only those keep Akka's members.
 /// </summary>
-internal sealed class ExceptionContract(Type type, PlainData plain)
+internal sealed class ExceptionContract(Type type, ExceptionState content, PlainData plain)
 {
     // The exceptions for which no constructor has run yet.
     private static readonly ConditionalWeakTable<object, object?> _blank = [];
-
-    private readonly ExceptionState _state = ExceptionState.Of(type);
 
     /// <summary>Returns null for other types, and for an exception that has its own JSON.</summary>
     public static JsonObjectContract? Create(JsonContract original, IMemberChanges members)
     {
         var type = original.UnderlyingType;
-        var isOrdinary = original is JsonISerializableContract or JsonObjectContract { ExtensionDataSetter: null };
-        if (!type.IsAssignableTo(typeof(Exception)) || type.IsAbstract || !isOrdinary || original.Converter is not null)
+        if (!ExceptionState.Fits(original))
             return null;
-        var own = new ExceptionContract(type, members.Plain);
+        var own = new ExceptionContract(type, new(original, members.Plain), members.Plain);
         var contract = original is JsonObjectContract akkas && new ObjectRules(akkas) is { Constructor: not null } rules
             ? own.KeepMembers(akkas, rules, members)
             : new JsonObjectContract(type) { DefaultCreator = () => own.Construct(constructor: null, []) };
@@ -33,7 +30,7 @@ internal sealed class ExceptionContract(Type type, PlainData plain)
 
     private void Write(JsonWriter writer, object box, JsonSerializer serializer)
     {
-        var state = _state.Take((Exception)((IStrongBox)box).Value!, plain);
+        var state = content.Take((Exception)((IStrongBox)box).Value!);
         writer.WriteStartObject();
         foreach (var (name, part) in Session.Current?.Add(type, state, isSkipped: true) ?? state)
         {
@@ -55,19 +52,22 @@ internal sealed class ExceptionContract(Type type, PlainData plain)
         while (reader.Read() && reader is { TokenType: JsonToken.PropertyName, Value: string name } && reader.Read())
         {
             // A part that the receiver can't create is left out, so that the failure still arrives.
+            var isOptional = name.StartsWith(ExceptionState.MemberPrefix) && reader.TokenType != JsonToken.Null;
             var part = Session.TryRead(reader, $"a part of {type}", () => serializer.Deserialize<object>(reader));
-            state[name] = part is ITuple { Length: 1 } typed ? typed[0] : part;
+            if (part is not null || !isOptional)
+                state[name] = part is ITuple { Length: 1 } typed ? typed[0] : part;
         }
         return state;
     }
 
-    private void Restore(object exception, object? state)
+    private void Restore(object target, object? state)
     {
-        var isConstructed = !_blank.Remove(exception);
+        var isConstructed = !_blank.Remove(target);
         var storesFields = Session.Current?.Stored is not null;
         try
         {
-            _state.Restore((Exception)exception, (Dictionary<string, object?>)state!, isConstructed, storesFields);
+            if (content.Restore((Exception)target, (Dictionary<string, object?>)state!, isConstructed, storesFields) is { } lost)
+                Session.Current?.Log.OnLoss($"{type}.{lost.Name}", "Its exception is created without a constructor.");
         }
         catch (Exception e) when (isConstructed)
         {

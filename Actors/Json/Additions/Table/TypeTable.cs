@@ -41,18 +41,26 @@ internal static class TypeTable
             id => id.ToHexString(), digits => IsZero(digits) ? default : ActivitySpanId.CreateFromString(digits)),
         [typeof(ByteString)] = Substitute.Of<ByteString, byte[]>(bytes => bytes.ToArray(), ByteString.FromBytes),
         [typeof(NameValueCollection)] = Substitute.Of<NameValueCollection, string?[]>(PairsOf, NamedValuesOf, isPlain: false),
-        [typeof(ClaimsIdentity)] = Substitute.Of<ClaimsIdentity, string?[][]>(RowsOf, IdentityOf, isPlain: false)
-            with { KeepsMembers = true },
+        [typeof(ClaimsIdentity)] =
+            Substitute.Of<ClaimsIdentity, string?[][]>(RowsOf, IdentityOf, isPlain: false) with { KeepsMembers = true },
         [typeof(Status.Failure)] = new(
             [typeof(Exception), typeof(object)],
             failure => [((Status.Failure)failure).Cause, ((Status.Failure)failure).State],
-            parts => new Status.Failure((Exception?)parts[0], parts[1])) { IsPlain = false },
+            parts => new Status.Failure((Exception?)parts[0], parts[1]),
+            IsPlain: false),
     };
 
     /// <summary>Returns null for other types, and for one that has a converter of its own.</summary>
     public static Substitute? Of(JsonContract contract) => contract.Converter is null
         ? _found.GetOrAdd(ObjectRules.TypeOf(contract), (type, own) => Find(type) ?? CollectionTable.SubstituteOf(own), contract)
         : null;
+
+    /// <summary>Calls the private static method that takes a type's arguments as its own. Null: there is none.</summary>
+    public static T? Call<T>(Type owner, string method, Type generic)
+        where T : class => Array.Exists(generic.GenericTypeArguments, argument => argument.IsByRefLike) ? null : (T?)owner
+            .GetMethod(method, generic.GenericTypeArguments.Length, BindingFlags.Static | BindingFlags.NonPublic, [typeof(Type)])?
+            .MakeGenericMethod(generic.GenericTypeArguments)
+            .Invoke(null, [generic]);
 
     private static Substitute? Find(Type type)
     {
@@ -69,7 +77,7 @@ internal static class TypeTable
             return Substitute.Of<Encoding, (int, bool, string?, string?)>(Describe, EncodingOf, isPlain: false);
         if (type.IsSubclassOf(typeof(StringComparer)))
             return Substitute.Of<StringComparer, (string?, CompareOptions)>(Describe, ComparerOf, isPlain: false);
-        return _fixed.GetValueOrDefault(type) ?? Generics.Call<Substitute>(typeof(TypeTable), nameof(OfGeneric), type);
+        return _fixed.GetValueOrDefault(type) ?? Call<Substitute>(typeof(TypeTable), nameof(OfGeneric), type);
     }
 
     /// <summary>Each case is a part, so that a simple value is read with its type.</summary>
@@ -79,10 +87,9 @@ internal static class TypeTable
         if (constructors is [] || union.GetProperty(nameof(IUnion.Value)) is not { } content)
             return null;
         Type[] cases = [.. constructors.Select(constructor => Plain(constructor.GetParameters()[0].ParameterType))];
-        return new(cases, Take, Create)
+        return new(cases, Take, Create, constructors.All(own => own.IsDefined(typeof(CompilerGeneratedAttribute))))
         {
             Names = [.. cases.Select(type => Array.Find(cases, Is(ShortNameOf(type))) == type ? ShortNameOf(type) : $"${type}")],
-            IsPlain = constructors.All(constructor => constructor.IsDefined(typeof(CompilerGeneratedAttribute))),
             KeepsMembers = true,
         };
 
@@ -124,7 +131,7 @@ internal static class TypeTable
             return Substitute.Of<Lazy<T>, T[]>(lazy => [lazy.Value], items => new(items[0]), isPlain: false);
         if (type != typeof(Try<T>))
             return null;
-        return new([typeof(T[]), typeof(Exception)], Take, Create) { IsPlain = false };
+        return new([typeof(T[]), typeof(Exception)], Take, Create, IsPlain: false);
 
         static object?[] Take(object result) => (Try<T>)result is { IsSuccess: true } success
             ? [new[] { success.Success.Value }, null]
