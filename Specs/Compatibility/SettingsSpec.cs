@@ -45,7 +45,9 @@ public partial class SettingsSpec
     private static IEnumerable<string> Settings(string reference)
     {
         List<string> path = [], words = [];
-        foreach (var line in reference.Split('\n').Select(line => line.Trim()))
+
+        // A key that has no default value follows two slashes.
+        foreach (var line in reference.Split('\n').Select(line => line.Trim().TrimStart('/', ' ')))
         {
             if (line.StartsWith('#'))
             {
