@@ -1,4 +1,5 @@
 using System.CommandLine;
+using ActorUdp.Workbench.Bench.Costs;
 using ActorUdp.Workbench.Bench.Deploy;
 using ActorUdp.Workbench.Bench.Failover;
 using ActorUdp.Workbench.Bench.Features;
@@ -39,6 +40,7 @@ internal static class BenchCommand
         NodesVerb.Create(),
         ClusterVerb.Create(),
         GrowthVerb.Create(),
+        CostVerb.Create(),
     };
 
     private static BenchVerb Throughput()
