@@ -119,7 +119,7 @@ internal sealed class Announcer : UntypedActor, IWithTimers
         var peer = (RemotePeer)ask.Reader.Peer;
         var announcer = _refs.ActorAt(peer.Address, LaneChoice.Announcer.Split('/', StringSplitOptions.RemoveEmptyEntries));
         var question = new FormatQuestion(token, ask.Format.Manifest, ask.Format.Schema);
-        _sender.Continue(peer, new(question, Self, announcer, Sequence: default));
+        _sender.Continue(peer, question, Self, announcer);
     }
 
     /// <summary>Messages wait until it is known whether a process accepts a format.</summary>

@@ -124,11 +124,7 @@ internal sealed class NodeLifecycle(
         await FlushAsync(HasPath).ConfigureAwait(false);
         local.IsShutDown = true;
         foreach (var turn in peers.Turns.All())
-            sender.Recipients.GiveUp(turn, Rejection.ShuttingDown);
-        foreach (var peer in peers)
-            sender.Shards.GiveUp(peer, Rejection.ShuttingDown);
-        foreach (var turn in peers.Turns.All())
-            sender.Serializers.GiveUp(turn, Rejection.ShuttingDown);
+            sender.WriterOf(turn).GiveUp(Rejection.ShuttingDown);
         core.Services.BeginShutdown();
         foreach (var link in core.Outbound.Where(link => link.Connection.State != OutboundState.Established || !HasPath(link)))
             link.Drop(UndeliveredReason.Closed);

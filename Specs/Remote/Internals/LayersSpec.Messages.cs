@@ -46,7 +46,7 @@ public sealed partial class LayersSpec
         select $"{use.File} uses {use.Used}");
 
     [Theory]
-    [InlineData("Sending", "MessageSender", "WayChooser ShardOrder SerializerOrder MessageEncoder LaneOrder PeerQueues")]
+    [InlineData("Sending", "MessageSender", "WayChooser PeerWriter MessageEncoder LaneOrder PeerQueues")]
     [InlineData("Receiving", "MessageReceiver", "LaneQueue InboundLane HeaderReader Delivery")]
     public void One_file_shows_the_stages_of_a_direction(string folder, string first, string stages) =>
         Assert.Subset(
@@ -61,12 +61,11 @@ public sealed partial class LayersSpec
             _usedFiles.Value[$"Receiving/{stage}.cs"].Intersect(others.Split(' ').Select(name => $"Receiving/{name}.cs")));
 
     [Theory]
-    [InlineData("ShardOrder", "MessageEncoder LaneOrder PeerQueues WayChooser")]
-    [InlineData("SerializerOrder", "ShardOrder MessageEncoder LaneOrder PeerQueues WayChooser")]
-    [InlineData("MessageEncoder", "MessageSender ShardOrder LaneOrder PeerQueues")]
-    [InlineData("LaneOrder", "MessageSender ShardOrder MessageEncoder WayChooser")]
-    [InlineData("PeerQueues", "MessageSender ShardOrder MessageEncoder LaneOrder")]
-    [InlineData("WayChooser", "MessageSender ShardOrder MessageEncoder LaneOrder PeerQueues")]
+    [InlineData("PeerWriter", "MessageEncoder LaneOrder PeerQueues WayChooser")]
+    [InlineData("MessageEncoder", "MessageSender PeerWriter LaneOrder PeerQueues")]
+    [InlineData("LaneOrder", "MessageSender PeerWriter MessageEncoder WayChooser")]
+    [InlineData("PeerQueues", "MessageSender PeerWriter MessageEncoder LaneOrder")]
+    [InlineData("WayChooser", "MessageSender PeerWriter MessageEncoder LaneOrder PeerQueues")]
     public void A_stage_of_sending_only_knows_the_next_one(string stage, string others) =>
         Assert.Empty(_usedFiles.Value[$"Sending/{stage}.cs"].Intersect(others.Split(' ').Select(name => $"Sending/{name}.cs")));
 

@@ -9,12 +9,12 @@ internal sealed class FixedUse : Collector
 
     public long Bytes { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    public int Collections { get; private set; }
+
     public override long InUse => Bytes;
 
     // Each result of a collection is outdated at once.
     public override long Allocated => Interlocked.Add(ref _allocated, 1L << 30);
 
-    public override void Collect()
-    {
-    }
+    public override void Collect() => Collections++;
 }

@@ -90,7 +90,9 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
         router.Tell("by router");
         _client.System.ActorSelection(RouteePath).Tell("by selection");
         await watched.GracefulStop(TimeLimit);
-        await Eventually.Holds(() => Waiting() == 5, () => $"{Waiting()} messages wait.");
+
+        // Akka repeats a watch after its first heartbeat, which may cause a second notification.
+        await Eventually.Holds(() => Waiting() >= 5, () => $"{Waiting()} messages wait.");
         await other.Ask("doesn't wait", TimeLimit);
 
         Assert.False(_routee.HasMessages);
@@ -101,22 +103,19 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
 
     [Fact]
     [Trait("Category", "Slow")]
-    public async Task A_full_heap_refuses_new_messages_and_keeps_those_that_wait()
+    public async Task The_applications_own_memory_costs_no_message_and_no_collection()
     {
         StartClient();
-        var deadLetters = Collect<DeadLetter>(_client);
         using var gate = new SerializerGate(_client, _slow);
         var router = await BlockAsync(gate);
 
-        router.Tell("before");
         _heap.Bytes = Heap;
-        router.Tell("refused");
-        _heap.Bytes = 0;
-        router.Tell("after");
+        router.Tell("beside a cache");
+        router.Tell("last");
         gate.Open();
 
-        Assert.Equal([_slow, "before", "after"], _routee.ReceiveN(3, TimeLimit));
-        Assert.Equal("refused", ContentOf(Assert.Single(deadLetters)));
+        Assert.Equal([_slow, "beside a cache", "last"], _routee.ReceiveN(3, TimeLimit));
+        Assert.Equal(0, _heap.Collections);
     }
 
     [Theory]

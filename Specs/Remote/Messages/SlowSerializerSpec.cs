@@ -127,7 +127,7 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
         {
             _proxy.Tell(new ShardingEnvelope($"large-{count}", large));
             await Eventually.Holds(
-                () => serialized == count && peer.Forwarded.Count == 1
+                () => serialized == count && peer.Turn.Mailbox.Count == 1
                     && peer.Snapshot.Link!.Connection.Stats.OrdinaryQueuedBytes < SideLanes.LargeMessage,
                 () => "The message isn't confirmed.");
         }
@@ -159,7 +159,7 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
             () => Waiting() == all.Length + 1 && inside > 1, () => $"{Waiting()} messages wait, {inside} in serializers.");
         await RegionAnswers();
         await _client.Reaches(_host);
-        Assert.Equal(ShardQueues.MaximumServed, inside);
+        Assert.Equal(ReadyQueues.MaximumWriters, inside);
         var address = UdpTransport.Get(_client.System).LocalAddress;
         Assert.Equal(all.Length + 1, metrics.Read("actorudp.message.unserialized", address));
         _mayEnd.SetResult();
@@ -206,7 +206,7 @@ public sealed class SlowSerializerSpec : IAsyncLifetime
             """,
         isClustered: true);
 
-    private long Waiting() => NodeWiring.Of(_client.System)!.Peers.Sum(peer => peer.Forwarded.Count);
+    private long Waiting() => NodeWiring.Of(_client.System)!.Peers.Unserialized;
 
     private Task<object> RegionAnswers() => _proxy.Ask(new Identify(0), _timeout);
 

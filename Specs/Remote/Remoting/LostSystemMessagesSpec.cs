@@ -38,7 +38,7 @@ public sealed class LostSystemMessagesSpec : NodesSpec
         await Eventually.Holds(() => !peer.HasWaiting && link.Connection.IsDrained, () => "Messages aren't confirmed.");
 
         firewall.IsClosed = true;
-        remoting.Sender.Continue(forgotten, new(new Terminate(), Sender: null, recipient, Sequence: default));
+        remoting.Sender.Continue(forgotten, new Terminate(), sender: null, recipient);
         await Eventually.Holds(() => !peer.HasWaiting, () => "The message isn't queued.");
         link.Drop(UndeliveredReason.GaveUp);
 

@@ -536,7 +536,7 @@ internal sealed class AkkaLink(
     {
         // First, because another sender may connect to the address as soon as the peer is closed.
         lifetimes.Remember(peer, Link);
-        if (peer.IsUsed || !peer.TryClose())
+        if (peer.IsUsed || !peer.OverflowQueue.TryClose())
             return false;
         peer.Snapshot = new() { Link = Link };
         Remove(peer);

@@ -46,13 +46,10 @@ internal sealed class RemotePeer : KnownPeer
 
     public OverflowQueue OverflowQueue { get; }
 
-    /// <summary>Counts the messages in the queues of shards.</summary>
-    public UnserializedMessages Forwarded { get; } = new();
-
     public SerializerTurn Turn { get; }
 
-    /// <summary>Whether messages wait for a serializer. The queues are read in the order in which messages pass them.</summary>
-    public bool HasUnserialized => !Turn.ForRecipients.IsEmpty || !Forwarded.IsEmpty || !Turn.Waiting.IsEmpty;
+    /// <summary>Whether messages wait in the mailbox.</summary>
+    public bool HasUnserialized => Turn.Mailbox.Count > 0;
 
     /// <summary>The <see cref="OutboundWireRecord.Reader"/> of records that no process may get as they are.</summary>
     public Incarnation NoProcess => field ??= new(this, uid: 0, features: default);
@@ -74,7 +71,7 @@ internal sealed class RemotePeer : KnownPeer
     public bool HasWaiting => OverflowQueue.HasWaiting;
 
     /// <summary>Whether this object must not be forgotten, because its limits still count messages.</summary>
-    public bool IsUsed => !Forwarded.IsEmpty || HasWaiting || OverflowQueue.HasDeadLetters;
+    public bool IsUsed => HasWaiting || OverflowQueue.HasDeadLetters;
 
     /// <summary>Describes <see cref="PeerSnapshot.Throttle"/>; null if there is none.</summary>
     public string? ThrottleProblem =>
@@ -159,16 +156,6 @@ internal sealed class RemotePeer : KnownPeer
     {
         if (OverflowQueue.Limits.Objects.AreKept)
             OverflowQueue.Limits.EndTurn(HasWaiting, HasUnserialized);
-    }
-
-    /// <summary>Refuses further messages, unless some wait. Called by the sender's turn.</summary>
-    public bool TryClose()
-    {
-        lock (Forwarded.Lock)
-        {
-            Forwarded.IsClosed = Forwarded.IsEmpty && OverflowQueue.TryClose();
-            return Forwarded.IsClosed;
-        }
     }
 
     /// <summary>

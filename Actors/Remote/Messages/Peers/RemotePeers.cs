@@ -19,8 +19,7 @@ internal sealed class RemotePeers(LocalNode local, DepartedNodes departed, DeadL
     public SerializerTurns Turns { get; } = new();
 
     /// <summary>How many messages wait for a serializer.</summary>
-    public long Unserialized => this.Sum(peer => (long)peer.Forwarded.Count)
-        + Turns.All().Sum(turn => (long)turn.ForRecipients.Count + turn.Waiting.Count);
+    public long Unserialized => Turns.All().Sum(turn => (long)turn.Mailbox.Count);
 
     public RemotePeer? Find(Address address) => _peers.GetValueOrDefault(address);
 

@@ -5,7 +5,7 @@ namespace ActorUdp.Remote.Messages;
 /// that the <see cref="SerializerRule"/> names. All peers and connections with the node's host and port share it. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Messages wait in <see cref="Waiting"/> and lanes in <see cref="Lanes"/>, without a thread. The locks are for the rare work
+/// Messages wait in the <see cref="Mailbox"/> and lanes in <see cref="Lanes"/>, without a thread. The locks are for the rare work
 /// beside those: messages that are serialized again for another process, or only measured.
 /// </remarks>
 internal sealed class SerializerTurn
@@ -13,11 +13,7 @@ internal sealed class SerializerTurn
     private readonly Lock _writing = new();
     private KnownPeer? _postponed;
 
-    /// <summary>Counts the messages that wait to be serialized.</summary>
-    public UnserializedMessages Waiting { get; } = new();
-
-    /// <summary>Counts those in the queues of single recipients. They may not need the turn.</summary>
-    public UnserializedMessages ForRecipients { get; } = new();
+    public PeerMailbox Mailbox { get; } = new();
 
     public ReadingLanes Lanes { get; } = new();
 
@@ -143,19 +139,4 @@ internal sealed class SerializerTurns
         }
         _cleanUpAt = Math.Max(SmallestCleanUp, 2 * _turns.Count);
     }
-}
-
-/// <summary>Counts the messages that wait in queues until they are serialized.</summary>
-internal sealed class UnserializedMessages
-{
-    /// <summary>Taken for each change.</summary>
-    public Lock Lock { get; } = new();
-
-    /// <summary>Any thread may read it.</summary>
-    public int Count { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
-
-    public bool IsEmpty => Count == 0;
-
-    /// <summary>Whether the queues belong to a peer that is retired, and take no more.</summary>
-    public bool IsClosed { get; set; }
 }

@@ -11,12 +11,12 @@ namespace ActorUdp.Remote.Messages;
 /// </summary>
 internal readonly struct DirectLane(RemotePeer peer, int lane, Incarnation? reader = null)
 {
-    /// <returns>Null if the message has a trace, or needs the sender's turn.</returns>
-    public static DirectLane? For(RemotePeer peer, in Outgoing outgoing, int lane)
+    /// <returns>Null if the message has a trace, or needs the turn of a serializer or of the sender.</returns>
+    public static DirectLane? For(RemotePeer peer, in Outgoing outgoing)
     {
-        if (outgoing.Sender is TracedSender || outgoing.Recipient.IsDaemon)
+        if (outgoing.NeedsTurn || outgoing.Sender is TracedSender || outgoing.Recipient.IsDaemon)
             return null;
-        return outgoing.Message is ISystemMessage ? null : new(peer, lane);
+        return outgoing.Message is ISystemMessage ? null : new(peer, outgoing.Lane);
     }
 
     /// <summary>The same lane for a message in a format that only this process is known to accept.</summary>

@@ -27,12 +27,12 @@ internal sealed class PeerQueues(LocalNode local, FlowChoice flows, AkkaCalls ak
     public Rejection? AddWaiting(RemotePeer peer, in OutboundWireRecord record, int lane) => flows.AddWaiting(peer, record, lane);
 
     /// <summary>Passes a message to Akka's own remoting. Returns false if it must wait instead.</summary>
-    public bool TryPassToAkka(RemotePeer peer, in Outgoing outgoing, int lane)
+    public bool TryPassToAkka(RemotePeer peer, in Outgoing outgoing)
     {
         var (message, sender, recipient, _) = outgoing;
         lock (peer.AkkaRemoteLock)
         {
-            if (!WayChooser.MayUseAkka(peer, recipient, lane))
+            if (!WayChooser.MayUseAkka(peer, recipient, outgoing.Lane))
                 return false;
             if (recipient.Asker is { } asker
                 && !peer.NoProcessTimes.AdmitsOverAkkaRemote(asker, local.Clock.Now.Value, local.Timeouts.Gate))

@@ -24,18 +24,18 @@ internal sealed class TurnEncoder(SerializerRule rule, MessageEncoder encoder, S
     }
 
     /// <summary>Waits for the turn, so it must not be called by <c>Tell</c>.</summary>
-    /// <returns>A record without a payload if the message has become a dead letter.</returns>
-    public OutboundWireRecord Encode(object message, IActorRef? sender, UdpActorRef recipient, RemotePeer peer, out int size)
+    public EncodeResult Encode(
+        object message, IActorRef? sender, UdpActorRef recipient, RemotePeer peer, out OutboundWireRecord record, out int size)
     {
-        size = 0;
         peer.Turn.BeginWriting();
         try
         {
             // Within the turn, because the peer's sender passes nothing to Akka until that has ended.
-            if (peer.Snapshot.IsLeftToAkka)
-                return Unserialized(message, sender, recipient, peer);
-            var result = encoder.Encode(message, sender, recipient, peer, direct: null, found: null, out var record, out size);
-            return result == EncodeResult.AsRecord ? record : new() { Kind = WireRecordKind.Message };
+            if (!peer.Snapshot.IsLeftToAkka)
+                return encoder.Encode(message, sender, recipient, peer, direct: null, found: null, out record, out size);
+            record = Unserialized(message, sender, recipient, peer);
+            size = 0;
+            return EncodeResult.AsRecord;
         }
         finally
         {
@@ -44,10 +44,13 @@ internal sealed class TurnEncoder(SerializerRule rule, MessageEncoder encoder, S
     }
 
     /// <inheritdoc cref="MessageEncoder.EncodeAgain"/>
-    public OutboundWireRecord EncodeAgain(object message, IActorRef? sender, UdpActorRef recipient, RemotePeer peer) =>
-        NeedsTurn(message, recipient, recipient.LaneFor(message), out _)
-            ? Encode(message, sender, recipient, peer, out _)
-            : encoder.EncodeAgain(message, sender, recipient, peer);
+    public OutboundWireRecord EncodeAgain(object message, IActorRef? sender, UdpActorRef recipient, RemotePeer peer)
+    {
+        if (!NeedsTurn(message, recipient, recipient.LaneFor(message), out _))
+            return encoder.EncodeAgain(message, sender, recipient, peer);
+        var result = Encode(message, sender, recipient, peer, out var record, out _);
+        return result == EncodeResult.AsRecord ? record : new() { Kind = WireRecordKind.Message };
+    }
 
     /// <summary>Serializes a message for a node only to find its size, without waiting.</summary>
     /// <returns>The size in bytes; null if another thread has the turn.</returns>
