@@ -48,6 +48,43 @@ public sealed class ClosedPortSpec : NetworkSpec
         await Network.Until(() => (received += All<byte[]>(inbox).Count) == Messages, S(60));
     }
 
+    [Theory]
+    [InlineData("auto", true)]
+    [InlineData("auto", false)]
+    [InlineData("udp", true)]
+    [InlineData("tcp", true)]
+    public async Task A_request_that_has_outlived_a_refusal_is_dropped_when_its_Ask_has_ended(string path, bool isOrderly)
+    {
+        var (client, targets, _) = await Connect(path);
+        var deadLetters = Events(client, typeof(DeadLetter));
+        await (isOrderly ? Network.Stop("server") : Network.Crash("server"));
+        await Send(targets, "finds the port closed", count: 2, S(1));
+        await Ask(targets[0], "ended", Ms(500));
+        await Ask(targets[0], "awaited", S(30));
+        await Network.Advance(S(1.5));
+
+        var inbox = Listen(await Network.Restart("server"));
+        await Network.Advance(S(6));
+
+        Assert.Equal(["awaited"], All<string>(inbox).Except(["finds the port closed"]));
+        Assert.Contains(All<DeadLetter>(deadLetters), letter => letter.Message is "ended");
+    }
+
+    [Fact]
+    public async Task A_request_that_only_waits_for_a_silent_node_arrives_after_its_Ask_has_ended()
+    {
+        var (_, targets, inbox) = await Connect("auto");
+        Network.Isolate("server");
+        await Ask(targets[0], "late", Ms(500));
+        await Network.Advance(S(10));
+
+        Network.HealAll();
+
+        await Network.Until(() => All<string>(inbox).Contains("late"), S(60));
+    }
+
+    private Task Ask(IActorRef target, string request, TimeSpan timeout) => Network.AtOnce(() => target.Ask(request, timeout));
+
     private async Task<(SimulatedNode Client, IActorRef[] Targets, TestProbe Inbox)> Connect(string path)
     {
         var settings = $"akka {{ actor.provider = remote, log-dead-letters = off }}\nactor-udp.path = {path}";

@@ -342,13 +342,7 @@ internal sealed class HoldingQueue : Messaging.IWrappedQueue, IUnboundedMessageQ
 
     private bool HasEnded(IActorRef home) => _ended.Contains(home) || _holding.IsRemoved(home.Path.Address);
 
-    // The temporary actor of an Ask ends with it.
-    private bool HasGivenUp(IActorRef? sender)
-    {
-        var callers = _holding.Local.Provider.TempContainer;
-        return TracedSender.Remove(sender) is IInternalActorRef { IsLocal: true, Path: var path }
-            && callers.Path.Equals(path.Parent) && callers.GetChild([path.Name]) is Nobody;
-    }
+    private bool HasGivenUp(IActorRef? sender) => Callers.HasEnded(_holding.Local, TracedSender.Remove(sender));
 
     private void Drop(Envelope envelope)
     {

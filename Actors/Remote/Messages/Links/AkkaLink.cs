@@ -322,6 +322,8 @@ internal sealed class AkkaLink(
     private void TellApplication(MonotonicNanos? refusedAt, RouteWork work, MonotonicNanos now)
     {
         var allRefusedAt = (refusedAt ?? OnlyPathRefusedAt()) is { } last ? AllPortsRefusedAt(last, now) : null;
+        foreach (var peer in Peers)
+            peer.NoProcessTimes.Refused = allRefusedAt?.Value ?? PeerSnapshot.Never;
         var hasNoConnection = Link.Connection.State is OutboundState.BackingOff or OutboundState.Idle;
         if (Link.Route.Responds)
             ties.OnAnswer(Peers, now);

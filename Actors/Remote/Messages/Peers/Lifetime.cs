@@ -59,6 +59,9 @@ internal sealed class NoProcessTimes
     /// <summary>When no path led to a process.</summary>
     public long OnAllPaths { get; set => field = Math.Max(field, value); } = PeerSnapshot.Never;
 
+    /// <summary>When the last dial began that all ports have refused.</summary>
+    public long Refused { get; set => field = Math.Max(field, value); } = PeerSnapshot.Never;
+
     /// <summary>When Akka's remoting didn't try to connect, because its last connection had failed.</summary>
     public long Gated { get; set; } = PeerSnapshot.Never;
 

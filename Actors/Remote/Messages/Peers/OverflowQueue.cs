@@ -243,6 +243,8 @@ internal sealed class OverflowQueue(
         var (record, known) = (waiting.Message, peer.Snapshot);
         if (WayOf(record) is not ProcessWay.Address and var way)
             return way == ProcessWay.Nowhere && Drop(waiting, Rejection.OtherProcess);
+        if (IsAbandoned(waiting))
+            return Drop(waiting, Rejection.AskEnded);
 
         // A process that stands in for the address has no callers with such names.
         if (peer.Process is not null && record.Process is null && record.Asker is not null)
@@ -293,6 +295,11 @@ internal sealed class OverflowQueue(
             Drop(waiting, Rejection.OtherProcess);
             return;
         }
+        if (IsAbandoned(waiting))
+        {
+            Drop(waiting, Rejection.AskEnded);
+            return;
+        }
         if (record.Asker is { } asker
             && !peer.NoProcessTimes.AdmitsOverAkkaRemote(asker, waiting.Since, local.Timeouts.Gate))
         {
@@ -332,6 +339,10 @@ internal sealed class OverflowQueue(
     // A part of a checkpoint stays, because the same process may answer again.
     private static bool IsExpendable(in Waiting<OutboundWireRecord> waiting) =>
         waiting is { Lane: not LaneIds.Control, Message: { IsSystem: false, Checkpoint: null } };
+
+    /// <summary>Whether nobody waits for the answer to a request that DotNetty would have dropped.</summary>
+    private bool IsAbandoned(in Waiting<OutboundWireRecord> waiting) =>
+        waiting.Since <= peer.NoProcessTimes.Refused && Callers.HasEnded(local, TracedSender.Remove(waiting.Message.Sender));
 
     private bool TryAddReserved(in OutboundWireRecord record, int lane)
     {

@@ -26,6 +26,14 @@ internal sealed class Callers(LocalNode local)
     /// <summary>Whether a caller with this name needs no sender in its answer.</summary>
     public static bool IgnoresSender(string name) => name is [.., AskMark, UniqueMark];
 
+    /// <summary>Whether a sender is the caller of an <c>Ask</c> of this node that has ended. Akka removes it then.</summary>
+    public static bool HasEnded(LocalNode local, IActorRef? sender)
+    {
+        var callers = local.Provider.TempContainer;
+        return sender is IInternalActorRef { IsLocal: true, Path: var path }
+            && callers.Path.Equals(path.Parent) && callers.GetChild([path.Name]) is Nobody;
+    }
+
     public ActorPath NextPath(bool isAsk = false) => new ChildActorPath(
         local.Provider.TempContainer.Path, NameOf(Interlocked.Increment(ref _count), isAsk), ActorCell.UndefinedUid);
 

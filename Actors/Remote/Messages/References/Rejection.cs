@@ -13,6 +13,9 @@ internal readonly record struct Rejection(UnsentReason Reason, string Text, Exce
     public static readonly Rejection AskerEnded =
         new(UnsentReason.NoAnswer, "the process that has asked can't be reached") { IsKnown = true };
 
+    public static readonly Rejection AskEnded =
+        new(UnsentReason.NoAnswer, "its node has refused a connection, and its Ask has ended since then");
+
     public static readonly Rejection OtherProcess =
         new(UnsentReason.NoAnswer, "the connection of its process has ended, and another process has its address");
 
