@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using System.Runtime.ExceptionServices;
 using System.Runtime.Serialization;
 using ActorUdp.FastMessages.Contracts;
 using ActorUdp.FastMessages.Packed;
@@ -80,11 +79,14 @@ internal sealed class FastFormats : IFormatPackage
         if (content is null || !StillHasDefault(content.GetType(), type))
             return false;
         var reader = peer.Snapshot.Reader;
-        List<FormatOffer>? offers = null;
         foreach (var format in reader is { AcceptsFormats: false } ? [] : type.Formats)
         {
             if (format.IsInexact || reader?.AnswerOf(format).IsNo == true)
                 continue;
+
+            // Only its bytes show which further formats it needs, and whether a new format is exact.
+            if (reader is null || (format.IsExact && !reader.AnswerOf(format).IsYes && Json.FindChange(format.Types) is null))
+                return MustWait(reader, [format], out serialized);
             var lent = Lend(content, format);
             if (lent.Problem is not null)
             {
@@ -95,41 +97,17 @@ internal sealed class FastFormats : IFormatPackage
             }
             if (Array.Exists(lent.Formats, static part => part.MustVerify()))
                 VerifyLater(format, lent.Formats, lent.Bytes.Keep());
-            var isAccepted = offers is null && reader is not null && IsAccepted(reader, lent.Formats) == true;
-            var isWhole = ReferenceEquals(content, message);
-            if (isAccepted && isWhole)
-            {
-                serialized = new(FastSerializer.Id, format.Manifest, []) { Lent = lent.Bytes, Reader = reader };
-                return true;
-            }
-            var bytes = lent.Bytes.Keep();
-            var offer = isWhole
-                ? new SerializedMessage(FastSerializer.Id, format.Manifest, bytes)
-                : encoder.SerializeByDefault(Replace(message, new EncodedMessage(format.Manifest, bytes)));
-            if (isAccepted)
-            {
-                serialized = offer with { Reader = reader };
-                return true;
-            }
-            (offers ??= []).Add(new(lent.Formats, offer));
-        }
-        if (offers is null)
-        {
-            // Another process may accept what this one doesn't.
-            serialized = encoder.SerializeByDefault(message) with { Reader = reader };
+            if (IsAccepted(reader, lent.Formats) is not { } isAccepted)
+                return MustWait(reader, lent.Formats, out serialized);
+            if (!isAccepted)
+                continue;
+            serialized = ReferenceEquals(content, message)
+                ? new(FastSerializer.Id, format.Manifest, []) { Lent = lent.Bytes }
+                : encoder.SerializeByDefault(Replace(message, new EncodedMessage(format.Manifest, lent.Bytes.Keep())));
+            serialized = serialized with { Reader = reader };
             return true;
         }
-        try
-        {
-            serialized = encoder.SerializeByDefault(message);
-            serialized = serialized with { Choice = new FormatOffers(this, offers, serialized, null) };
-        }
-        catch (Exception e)
-        {
-            // Only a problem if the process accepts no other format.
-            serialized = offers[0].Message with { Choice = new FormatOffers(this, offers, null, e) };
-        }
-        return true;
+        return false;
     }
 
     /// <inheritdoc/>
@@ -154,6 +132,15 @@ internal sealed class FastFormats : IFormatPackage
                 _announcer.Tell(new Announcer.Ask(reader, format));
         }
         return accepted;
+    }
+
+    /// <summary>A message waits until it is known whether a process accepts some formats, or until there is a process.</summary>
+    private bool MustWait(Incarnation? asked, MessageFormat[] formats, out SerializedMessage serialized)
+    {
+        if (asked is not null)
+            IsAccepted(asked, formats);
+        serialized = new(0, "", []) { IsFormatKnown = reader => reader != asked || IsAccepted(reader, formats) is not null };
+        return true;
     }
 
     // A method of its own, so that other messages allocate no closure.
@@ -340,40 +327,5 @@ internal sealed class FastFormats : IFormatPackage
 
         /// <summary>The last serializers that had no binding for the type.</summary>
         public Akka.Serialization.Serialization? HasDefaultIn { get; set; }
-    }
-}
-
-/// <summary>A message in the formats that a process may accept, the preferred one first.</summary>
-/// <param name="Formats">The formats that the process must accept.</param>
-/// <param name="Message">The message.</param>
-internal readonly record struct FormatOffer(MessageFormat[] Formats, SerializedMessage Message);
-
-/// <inheritdoc/>
-/// <param name="formats">Asks processes.</param>
-/// <param name="offers">The message in fast formats.</param>
-/// <param name="byDefault">The message in the default format; null if its serializer failed.</param>
-/// <param name="failure">Why it failed.</param>
-internal sealed class FormatOffers(
-    FastFormats formats, List<FormatOffer> offers, SerializedMessage? byDefault, Exception? failure) : FormatChoice
-{
-    /// <inheritdoc/>
-    public override long Size => offers.Sum(offer => offer.Message.Payload.Length) + (byDefault?.Payload.Length ?? 0);
-
-    /// <inheritdoc/>
-    public override SerializedMessage? For(Incarnation reader)
-    {
-        foreach (var offer in offers)
-        {
-            switch (formats.IsAccepted(reader, offer.Formats))
-            {
-                case true:
-                    return offer.Message with { Reader = reader };
-                case null:
-                    return null;
-            }
-        }
-        if (failure is not null)
-            ExceptionDispatchInfo.Throw(failure);
-        return byDefault!.Value with { Reader = reader };
     }
 }

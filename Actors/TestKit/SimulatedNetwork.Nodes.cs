@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using ActorUdp.Configuration;
 using ActorUdp.Endpoints;
-using ActorUdp.Protocol;
 using ActorUdp.TestKit.Network;
 using ActorUdp.TestKit.Persistence;
 using ActorUdp.TestKit.Processes;
@@ -267,7 +266,6 @@ public sealed partial class SimulatedNetwork
             await Advance(TimeSpan.Zero).ConfigureAwait(false);
         }
         Story.Add($"{name} crashes");
-        node.ReplaceableAt = Elapsed + TimeSpan.FromTicks(SendSession.ReplacementTime / TimeSpan.NanosecondsPerTick);
         if (node.Host is { } host)
         {
             _time.Alone(() =>
@@ -297,8 +295,7 @@ public sealed partial class SimulatedNetwork
 
     /// <summary>
     /// Creates another incarnation of a node, with the same name, address and configuration. If the node is running, it crashes
-    /// first. A host is built again, with new services, and a start function runs again. Like a real process, it starts
-    /// at least 100 ms after a crash.
+    /// first. A host is built again, with new services, and a start function runs again.
     /// </summary>
     /// <param name="name">The node's name.</param>
     /// <exception cref="InvalidOperationException">
@@ -315,11 +312,6 @@ public sealed partial class SimulatedNetwork
         }
         if (old.IsRunning)
             await Crash(name).ConfigureAwait(false);
-
-        // Peers conclude from that time which messages the old process can't have got. Without it, some would arrive twice.
-        var wait = old.ReplaceableAt - Elapsed;
-        if (wait > TimeSpan.Zero)
-            await (Time == SimulatedTime.Virtual ? Advance(wait) : Task.Delay(wait)).ConfigureAwait(false);
         return recreate();
     }
 

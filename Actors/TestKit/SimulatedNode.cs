@@ -84,9 +84,6 @@ public sealed class SimulatedNode
 
     internal volatile bool HasCrashed;
 
-    /// <summary>From when on another incarnation may start, by the network's clock.</summary>
-    internal TimeSpan ReplaceableAt { get; set; }
-
     internal volatile bool IsPaused;
 
     /// <summary>Whether its cluster has given it up during a pause.</summary>

@@ -39,12 +39,12 @@ public sealed class RollingChangeSpec
         var order = OrderPlaced.Create(1);
         var probe = a.Probe();
         var recipient = (UdpActorRef)a.Resolve(b, "user/echo");
-        var record = NodeWiring.Of(a.System)!.Encoder.EncodeAgain(order, probe, recipient, recipient.Peer);
+        var record = Encode(a, order, probe, recipient);
 
         // As if an earlier process at this address had accepted the bytes.
         var earlier = new Incarnation(recipient.Peer, 1, Protocol.Wire.Features.Formats);
         recipient.Peer.OverflowQueue.TryAdd(
-            record with { Payload = [1, 2, 3], Reader = earlier, Choice = null }, recipient.Lane, out _);
+            record with { Payload = [1, 2, 3], Reader = earlier, AsObject = null }, recipient.Lane, out _);
 
         Assert.Equal(order, await probe.ExpectMsgAsync<OrderPlaced>(Node.Timeout));
     }
@@ -62,12 +62,26 @@ public sealed class RollingChangeSpec
         {
             recipient.Tell(order);
             await probe.ExpectMsgAsync(order, Node.Timeout);
-            record = NodeWiring.Of(a.System)!.Encoder.EncodeAgain(order, null, recipient, recipient.Peer);
+            record = Encode(a, order, sender: null, recipient);
         }
         while (record.Reader is null);
 
         Assert.Equal(
             order, FastFormats.Of(a.System).Accepted("R" + TypeNames.Of(typeof(OrderPlaced))).Deserialize(record.Payload));
+    }
+
+    [Fact]
+    public async Task Messages_that_wait_for_the_answer_about_their_format_are_not_written_as_JSON_too()
+    {
+        await using Node a = Node.Start(Node.Fast), b = Node.Start(Node.Fast);
+        var probe = b.Probe("probe");
+        var recipient = a.Resolve(b, probe.Ref.Path.ToStringWithoutAddress()[1..]);
+        OrderPlaced[] orders = [.. Enumerable.Range(0, 100).Select(number => OrderPlaced.Create(number))];
+
+        Array.ForEach(orders, recipient.Tell);
+
+        Assert.Equal(orders, probe.ReceiveN(orders.Length, Node.Timeout));
+        Assert.Equal(0, a.DefaultWrites(typeof(OrderPlaced)));
     }
 
     [Fact]
@@ -88,6 +102,12 @@ public sealed class RollingChangeSpec
     /// <summary>
     /// Restarts a node with other settings, while the other two exchange messages, and then exchanges messages with it.
     /// </summary>
+    private static OutboundWireRecord Encode(Node node, object message, IActorRef? sender, UdpActorRef recipient)
+    {
+        var waiting = OutboundWireRecord.OfObject(message, sender, recipient, new());
+        return NodeWiring.Of(node.System)!.TurnEncoder.EncodeWaiting(waiting, recipient.Peer);
+    }
+
     private static async Task Replace(Node[] nodes, int replaced, string settings)
     {
         Node a = nodes[(replaced + 1) % nodes.Length], b = nodes[(replaced + 2) % nodes.Length];

@@ -33,6 +33,28 @@ public sealed class SmallHeapsSpec(ITestOutputHelper output)
     public Task With_768_MiB_no_process_dies_and_each_message_arrives_or_is_reported() => Run(768 << 20);
 
     [LinuxFact]
+    public async Task Beside_a_cache_of_up_to_85_percent_each_message_for_a_healthy_node_arrives()
+    {
+        const long Heap = 512 << 20;
+        var random = new Random((int)SpecSeed.Value);
+        var cache = Heap * random.Next(60, 86) / 100;
+        var isFast = random.Next(2) == 0;
+        using NodeProcess small = NewProcess("small", Heap), healthy = NewProcess("healthy");
+        var own = await Start(small, 1, isFast);
+        var others = await Start(healthy, random.Next(1, 5), isFast);
+        if (random.Next(2) == 0)
+            await Reach(small, others);
+        await Ask(small, "cache", ("bytes", cache));
+
+        // Each burst needs a part of what is free, as it would with DotNetty.
+        for (var burst = 0; burst < 6; burst++)
+        {
+            await Send(small, new(others, random.Next(), (Heap - cache) / 8, 100_000) { UsesRouters = random.Next(2) == 0 });
+            AssertComplete(await Settled(small, own, healthy, mayLoseAnswers: false), others, small);
+        }
+    }
+
+    [LinuxFact]
     public Task Endless_shared_lists_are_refused_before_JSON_fills_the_heap() => SendSharedLists("json");
 
     [LinuxFact]

@@ -36,18 +36,19 @@ public sealed class ShortLivedActorsSpec : NetworkSpec
     }
 
     [Fact]
-    public async Task Messages_that_are_sent_again_to_a_restarted_node_keep_their_recipients()
+    public async Task Unsent_messages_that_go_to_a_restarted_node_keep_their_recipients()
     {
         const int Recipients = 2_000;
         SimulatedNode home = Network.CreateNode("home", Settings), server = Network.CreateNode("server", Settings);
         IActorRef[] all = [.. Enumerable.Range(0, Recipients).Select(name => ProviderOf(home).ResolveActorRef(
             $"{ProviderOf(server).DefaultAddress}/user/{name}"))];
         var received = StartRecipients(server);
-        await SendToAll();
+        await SendToAll(arriving: 3 * Recipients);
 
+        // What has left before the new process answers is lost.
         await Network.Crash("server");
         received = StartRecipients(await Network.Restart("server"));
-        await SendToAll();
+        await SendToAll(arriving: 2 * Recipients, padding: 1_000);
 
         ConcurrentQueue<bool> StartRecipients(SimulatedNode node)
         {
@@ -58,11 +59,11 @@ public sealed class ShortLivedActorsSpec : NetworkSpec
         }
 
         // Numbers are retired and assigned while the first messages still wait.
-        async Task SendToAll()
+        async Task SendToAll(int arriving, int padding = 0)
         {
-            await Network.AtOnce(
-                () => Array.ForEach([.. all.SelectMany(one => Enumerable.Repeat(one, 3))], one => one.Tell(one.Path.Name)));
-            await Network.Until(() => received.Count == 3 * Recipients, S(10));
+            IActorRef[] each = [.. all.SelectMany(one => Enumerable.Repeat(one, 3))];
+            await Network.AtOnce(() => Array.ForEach(each, one => one.Tell(one.Path.Name.PadRight(padding))));
+            await Network.Until(() => received.Count >= arriving, S(10));
             await Network.Advance(Ms(100));
             Assert.DoesNotContain(false, received);
         }
@@ -97,7 +98,7 @@ public sealed class ShortLivedActorsSpec : NetworkSpec
 
     private sealed class NameCheck(ConcurrentQueue<bool> matches) : UntypedActor
     {
-        protected override void OnReceive(object message) => matches.Enqueue(Self.Path.Name.Equals(message));
+        protected override void OnReceive(object message) => matches.Enqueue(Self.Path.Name == ((string)message).TrimEnd());
     }
 
     /// <summary>Gets some answers, itself or through a descendant, and stops.</summary>

@@ -167,4 +167,10 @@ internal sealed class LocalNode
         Messages = DeliveryExecutor.ForMessages(System);
         Control = DeliveryExecutor.ForControl(System);
     }
+
+    /// <summary>
+    /// When work that begins now must leave its thread, by <see cref="Environment.TickCount64"/>. A simulation has no such time,
+    /// because it must not depend on the machine's speed.
+    /// </summary>
+    public long EndOfTurn() => Network.IsSimulated ? long.MaxValue : Environment.TickCount64 + DeliveryExecutor.MaximumTurn;
 }

@@ -41,10 +41,10 @@ internal sealed class RaisedLimits(Config config)
     public long Held => Waiting / 8;
 
     /// <summary>
-    /// How many bytes of messages may wait for a node whose ports are closed, in its overflow queue and again in its send queues.
-    /// DotNetty keeps none, so this only has to bridge a restart.
+    /// How many bytes of messages may wait for a node whose ports are closed. DotNetty keeps none, so this only has to bridge a
+    /// restart.
     /// </summary>
-    public long ForClosedPorts => Math.Min(Waiting / 32, 16 << 20);
+    public long ForClosedPorts => Math.Min(Waiting / 16, 32 << 20);
 
     /// <summary>How long Akka waits for the first answer of a node.</summary>
     public TimeSpan FirstAnswer

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using ActorUdp.Cli.Processes;
 using Akka.Cluster;
 using Akka.Event;
+using Akka.Routing;
 
 namespace ActorUdp.Workbench.Heaps;
 
@@ -17,6 +18,8 @@ internal sealed class HeapNodes
     private const int MostCounts = 50_000;
 
     private readonly List<(ActorSystem System, IActorRef Counter)> _nodes = [];
+    private readonly List<byte[]> _cache = [];
+    private readonly Dictionary<IActorRef, IActorRef> _routers = [];
 
     // By the port of the recipients' node.
     private readonly ConcurrentDictionary<int, HeapTally> _tallies = new();
@@ -33,6 +36,7 @@ internal sealed class HeapNodes
                 () => nodes.SendAsync(command["traffic"].Deserialize<HeapTraffic>()!, (long)command["fits"]!)))
             .On("shared-lists", command => HeavyMessages.SendSharedListsAsync((string)command["format"]!))
             .On("text", command => HeavyMessages.WriteText((int)command["length"]!))
+            .On("cache", command => nodes.FillHeap((long)command["bytes"]!))
             .On("tally", _ => nodes.Tally())
             .On("arrived", command => nodes.Arrived(command["from"].Deserialize<string[]>()!))
             .RunAsync();
@@ -100,6 +104,8 @@ internal sealed class HeapNodes
             // Large messages in the mailbox of a slow actor would be the application's memory.
             var name = message is Job ? "slow" : $"store-{random.Next(Recipients)}";
             var recipient = ((ExtendedActorSystem)system).Provider.ResolveActorRef($"{target}/user/{name}");
+            if (traffic.UsesRouters)
+                recipient = RouterTo(recipient, system);
             var oversized = size > fits ? 1 : 0;
             Count(target.Port, tally => tally with { Sent = tally.Sent + 1, Oversized = tally.Oversized + oversized });
             recipient.Tell(message, counter);
@@ -107,6 +113,21 @@ internal sealed class HeapNodes
             while (traffic.AwaitsAnswers && !_tallies[target.Port!.Value].IsSettled)
                 await Task.Delay(1);
         }
+    }
+
+    private IActorRef RouterTo(IActorRef recipient, ActorSystem system)
+    {
+        if (!_routers.TryGetValue(recipient, out var router))
+            _routers[recipient] = router = system.ActorOf(new RoundRobinGroup($"{recipient.Path}").Props());
+        return router;
+    }
+
+    /// <summary>Adds the application's own objects, until so many bytes are in use.</summary>
+    private JsonObject FillHeap(long bytes)
+    {
+        for (var used = GC.GetTotalMemory(forceFullCollection: true); used < bytes; used += _cache[^1].Length)
+            _cache.Add(new byte[50_000]);
+        return [];
     }
 
     private JsonObject Tally()

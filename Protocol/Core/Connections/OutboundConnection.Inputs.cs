@@ -190,10 +190,7 @@ internal sealed partial class OutboundConnection
             _dialer.Verify(now);
             return Verdict.UnexpectedType;
         }
-        _isUnread = session.IsUnread;
-        var isExpected = Fire(OutboundInput.ResetReceived, now);
-        _isUnread = false;
-        return isExpected ? Verdict.Ok : Verdict.UnexpectedType;
+        return Fire(OutboundInput.ResetReceived, now) ? Verdict.Ok : Verdict.UnexpectedType;
     }
 
     private Verdict OnData(ReadOnlySpan<byte> body, long now)
@@ -290,7 +287,9 @@ internal sealed partial class OutboundConnection
         ? Deadline.After(_session!.UnansweredSince, MonotonicNanos.ToNanos(_settings.UnreachableTimeout))
         : Deadline.Never;
 
-    private long VerifyAt => _session is { } session && !_dialer.IsActive
+    private long VerifyAt => _dialer.IsActive ? Deadline.Never : DoubtAt;
+
+    private long DoubtAt => _session is { } session
         ? Deadline.After(session.UnansweredSince, Math.Min(VerifyAfter, MonotonicNanos.ToNanos(_settings.UnreachableTimeout) / 2))
         : Deadline.Never;
 

@@ -18,9 +18,8 @@ internal sealed partial class OutboundConnection
 
     private bool _isRefusalReported;
 
-    // Whether the peer's process had ended before these messages were sent, or the same one has lost its connection.
-    private bool _isUnread;
-    private readonly DroppedCopies _unread = new();
+    // Those of them that have never left this node.
+    private readonly DroppedCopies _unsent = new();
 
     // Equal Rejects in a row raise one event.
     private ConnectionEvent _lastReject;
@@ -79,7 +78,7 @@ internal sealed partial class OutboundConnection
                 break;
             case OutboundAction.Redial:
                 EndSession();
-                _unreported = _lanes.DropSent(_isUnread && TakesBack is not null ? _unread : null);
+                _unreported = _lanes.DropSent(TakesBack is null ? null : _unsent);
                 _refusals.Reset();
                 _dialer.End();
                 Dial(now);
@@ -143,8 +142,8 @@ internal sealed partial class OutboundConnection
         var previous = RemoteUid;
         _parameters = new(Epoch: 0, parameters.Uid, parameters.Features);
         var isRestart = previous != 0 && previous != parameters.Uid;
-        if (isRestart && _unread.Messages.Count > 0)
-            GiveBackUnread();
+        if (isRestart && _unsent.Messages.Count > 0)
+            GiveBackUnsent();
         ReportLostConnection(isRestart ? UndeliveredReason.PeerRestarted : UndeliveredReason.ConnectionForgotten);
         Report(_lanes.LimitMessageSize(_peerMaximumMessage), UndeliveredReason.TooLarge);
         _session = new SendSession(_settings, _lanes, parameters, LocalConnectionId, now);
@@ -298,14 +297,14 @@ internal sealed partial class OutboundConnection
     {
         Report(_unreported, reason);
         _unreported = default;
-        _unread.Clear();
+        _unsent.Clear();
     }
 
-    private void GiveBackUnread()
+    private void GiveBackUnsent()
     {
-        _unreported -= _unread.Total;
-        TakesBack!(_unread.Messages);
-        _unreported += _unread.Total;
+        _unreported -= _unsent.Total;
+        TakesBack!(_unsent.Messages);
+        _unreported += _unsent.Total;
     }
 
     private void ReportDropped(UndeliveredReason reason) => Report(_lanes.DropAll(), reason);

@@ -95,9 +95,8 @@ internal sealed partial class OutboundConnection
     public Func<ulong, bool>? Refuses { get; init; }
 
     /// <summary>
-    /// Takes messages out of a list that no process has received: the peer's last one had ended before they were sent. Called
-    /// when another process has answered, before messages for that one are accepted. What remains in the list is reported as
-    /// undelivered. The owner sets it.
+    /// Takes messages out of a list of those that have never left this node. Called when another process has answered, before
+    /// messages for that one are accepted. What remains in the list is reported as undelivered. The owner sets it.
     /// </summary>
     public Action<List<(int Lane, byte[] Message)>>? TakesBack { get; set; }
 
@@ -418,6 +417,18 @@ internal sealed partial class OutboundConnection
 
     /// <inheritdoc cref="PathMtuDiscovery.OnHint"/>
     public void OnSizeHint() => _session?.Mtu.OnHint();
+
+    /// <summary>Whether the peer's port has refused, or it has been silent for so long that it may have been replaced.</summary>
+    /// <param name="now">The current time.</param>
+    public bool IsInDoubt(MonotonicNanos now) => _session is not null && (_refusals.HasRefused || now.Value >= DoubtAt);
+
+    /// <summary>Sends a datagram that the peer must answer, unless it is unreachable. Then only probes are sent.</summary>
+    public void Ping()
+    {
+        Owner?.Check();
+        if (_state == OutboundState.Established)
+            _session!.RequestPing();
+    }
 
     /// <summary>Whether there is no connection, the peer's port has refused, or its response is long overdue.</summary>
     /// <param name="now">The current time.</param>

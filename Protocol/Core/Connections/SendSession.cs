@@ -48,9 +48,6 @@ internal sealed class SendSession
     /// <summary>The same on a local path, where the window is a few large datagrams and no queue has to be detected.</summary>
     private const int AcksPerLocalWindow = 4;
 
-    /// <summary>No process ends, and has a successor that uses its port, in less time than this.</summary>
-    internal const long ReplacementTime = 100 * MonotonicNanos.PerMillisecond;
-
     /// <summary>A peer whose threads wait for a core is often silent for less than this.</summary>
     private const long ShortestSilence = 50 * MonotonicNanos.PerMillisecond;
 
@@ -85,7 +82,6 @@ internal sealed class SendSession
     private bool _isPingRequested;
     private long _askedSince = Deadline.Never;
     private ulong? _pathToken;
-    private bool _wasCaughtUp;
     private CloseReason? _closeReason;
     private long _closeAt = Deadline.Never;
     private long _releaseAt;
@@ -139,12 +135,6 @@ internal sealed class SendSession
 
     /// <summary>When the oldest datagram without a response was sent, or <see cref="Deadline.Never"/>.</summary>
     public long UnansweredSince { get; private set; } = Deadline.Never;
-
-    /// <summary>
-    /// Whether a Reset that arrives now shows that no process has received what isn't acknowledged. It answers one of the
-    /// datagrams since the last response. If they were sent within a short time, the peer had ended before the first of them.
-    /// </summary>
-    public bool IsUnread => _wasCaughtUp && _lastSent - UnansweredSince < ReplacementTime;
 
     /// <summary>Whether only probes are sent, because the peer doesn't respond.</summary>
     public bool IsSuspended { get; set; }
@@ -248,7 +238,6 @@ internal sealed class SendSession
     public void OnPeerResponded()
     {
         UnansweredSince = Deadline.Never;
-        _wasCaughtUp = false;
         if (IsSuspended)
         {
             _loss.ReduceBackoff();
@@ -261,7 +250,6 @@ internal sealed class SendSession
     public void OnResumed(long suspended, long now)
     {
         UnansweredSince = Deadline.After(UnansweredSince, suspended);
-        _wasCaughtUp = false;
         _loss.OnResumed(now);
         _escalation.Restart();
     }
@@ -637,7 +625,7 @@ internal sealed class SendSession
     private void ExpectResponse(long now)
     {
         if (UnansweredSince == Deadline.Never)
-            (UnansweredSince, _wasCaughtUp) = (now, _lanes.IsCaughtUp);
+            UnansweredSince = now;
     }
 
     private enum Mode : byte

@@ -22,7 +22,7 @@ internal abstract class Outbox<T>(int lanes)
     private const int MaximumKept = 4_096;
 
     private readonly InputQueue<(Waiting<T> Entry, Action<MonotonicNanos>? Input)> _arrivals = new();
-    private readonly Queue<Waiting<T>>[] _lanes = [.. Enumerable.Range(0, lanes).Select(_ => new Queue<Waiting<T>>())];
+    private readonly Deque<Waiting<T>>[] _lanes = [.. Enumerable.Range(0, lanes).Select(_ => new Deque<Waiting<T>>())];
     private readonly int[] _pauses = new int[lanes];
 
     // What new messages must not overtake: the messages and pauses of each lane, and last the inputs. A message counts from
@@ -57,7 +57,7 @@ internal abstract class Outbox<T>(int lanes)
     protected bool HasPause => _pauses.AsSpan().ContainsAnyExcept(0);
 
     /// <summary>The first message of each lane that has one, and isn't paused.</summary>
-    protected IEnumerable<Waiting<T>> Firsts =>
+    public IEnumerable<Waiting<T>> Firsts =>
         Owner.Checked(_lanes).Where((lane, index) => lane.Count > 0 && _pauses[index] == 0).Select(lane => lane.Peek());
 
     /// <summary>How many messages wait in a lane. Any thread.</summary>
@@ -66,7 +66,8 @@ internal abstract class Outbox<T>(int lanes)
     /// <summary>Whether a new message would overtake a waiting one. Akka's own remoting has no lanes. Any thread.</summary>
     /// <param name="state">The state of the route, as the sender's turn has published it.</param>
     /// <param name="lane">The lane of the message.</param>
-    public bool HasBacklog(RouteState state, int lane) => state == RouteState.AkkaRemote ? HasWaiting : CountOf(lane) != 0;
+    public virtual bool HasBacklog(RouteState state, int lane) =>
+        state == RouteState.AkkaRemote ? HasWaiting : CountOf(lane) != 0;
 
     /// <summary>How a new message for the address travels. Any thread.</summary>
     /// <inheritdoc cref="HasBacklog" path="/param"/>
@@ -119,7 +120,7 @@ internal abstract class Outbox<T>(int lanes)
             return MoveToAkkaRemote();
         var more = false;
         for (var lane = 0; lane < lanes && state.IsConnected(); lane++)
-            more |= _lanes[lane].Count > 0 && MoveLane(lane);
+            more |= _lanes[lane].Count > 0 && _pauses[lane] == 0 && MoveLane(lane);
         return more;
     }
 
@@ -145,6 +146,37 @@ internal abstract class Outbox<T>(int lanes)
         return removed;
     }
 
+    /// <summary>Takes messages from the beginning of a lane, until one isn't included.</summary>
+    public List<Waiting<T>> RemoveFirst(int lane, Func<Waiting<T>, bool> includes, int maximum)
+    {
+        var queue = Owner.Checked(_lanes)[lane];
+        var removed = new List<Waiting<T>>(Math.Min(maximum, queue.Count));
+        while (removed.Count < maximum && queue.Count > 0 && includes(queue.Peek()))
+            removed.Add(queue.Dequeue());
+        OnLeft(lane, removed.Count);
+        return removed;
+    }
+
+    /// <summary>Puts messages before all others of a lane.</summary>
+    public void AddFirst(int lane, IReadOnlyList<Waiting<T>> first)
+    {
+        var queue = Owner.Checked(_lanes)[lane];
+        queue.EnsureCapacity(queue.Count + first.Count);
+        foreach (var waiting in first)
+            OnArrived(waiting);
+        for (var i = first.Count - 1; i >= 0; i--)
+            queue.AddFirst(first[i]);
+        Interlocked.Add(ref _counts[lane], first.Count);
+    }
+
+    /// <summary>The place of a lane's first message. It is the lowest during a pause, and the highest in an empty lane.</summary>
+    public long FirstOrderOf(int lane)
+    {
+        if (Owner.Checked(_pauses)[lane] > 0)
+            return long.MinValue;
+        return _lanes[lane].Count > 0 ? _lanes[lane].Peek().Order : long.MaxValue;
+    }
+
     /// <summary>
     /// Lets all messages of a lane wait, because earlier ones are being prepared. <see cref="Resume"/> must follow.
     /// </summary>
@@ -155,13 +187,11 @@ internal abstract class Outbox<T>(int lanes)
     }
 
     /// <summary>Ends a pause, and puts messages before all others of the lane.</summary>
-    public void Resume(int lane, IReadOnlyCollection<Waiting<T>> first)
+    public void Resume(int lane, IReadOnlyList<Waiting<T>> first)
     {
-        Owner.Checked(_pauses)[lane]--;
-        foreach (var waiting in first)
-            OnArrived(waiting);
-        _lanes[lane] = new([.. first, .. _lanes[lane]]);
-        Interlocked.Add(ref _counts[lane], first.Count - 1);
+        AddFirst(lane, first);
+        _pauses[lane]--;
+        Interlocked.Decrement(ref _counts[lane]);
     }
 
     /// <summary>Closes the outbox if nothing waits.</summary>
@@ -171,7 +201,7 @@ internal abstract class Outbox<T>(int lanes)
     /// Runs code that takes messages out of a lane, and pauses it until they return. In between, the lane would look empty to
     /// other threads, and their messages would overtake.
     /// </summary>
-    protected void KeepBacklog(int lane, Action action)
+    public void KeepBacklog(int lane, Action action)
     {
         Interlocked.Increment(ref _counts[lane]);
         try
@@ -196,8 +226,8 @@ internal abstract class Outbox<T>(int lanes)
     /// <summary>Queues a message on the connection, or reports that it is lost. Returns false if it must wait.</summary>
     protected abstract bool TryQueue(in Waiting<T> waiting);
 
-    /// <summary>Passes a message to Akka's own remoting, or reports that it is lost.</summary>
-    protected abstract void SendOverAkkaRemote(in Waiting<T> waiting);
+    /// <summary>Passes a message to Akka's own remoting, or reports that it is lost. Returns false if it must wait.</summary>
+    protected abstract bool TrySendOverAkkaRemote(in Waiting<T> waiting);
 
     private bool TryAdd(in Waiting<T> waiting, Action<MonotonicNanos>? input)
     {
@@ -235,8 +265,8 @@ internal abstract class Outbox<T>(int lanes)
         var (count, size) = (0, 0L);
         try
         {
-            for (; size <= MaximumMoved && _pauses[lane] == 0 && _lanes[lane].TryPeek(out var first) && TryQueue(first); count++)
-                size += SizeOf(_lanes[lane].Dequeue().Message);
+            for (var queue = _lanes[lane]; size <= MaximumMoved && queue.Count > 0 && TryQueue(queue.Peek()); count++)
+                size += SizeOf(queue.Dequeue().Message);
             return size > MaximumMoved;
         }
         finally
@@ -252,7 +282,8 @@ internal abstract class Outbox<T>(int lanes)
             if (EarliestLane() is not { } lane)
                 return false;
             var waiting = lane.Peek();
-            SendOverAkkaRemote(waiting);
+            if (!TrySendOverAkkaRemote(waiting))
+                return false;
             size += SizeOf(lane.Dequeue().Message);
             OnLeft(waiting.Lane, 1);
         }
@@ -260,9 +291,9 @@ internal abstract class Outbox<T>(int lanes)
     }
 
     /// <summary>The lane with the earliest message; null if there is none, or an earlier one may still be prepared.</summary>
-    private Queue<Waiting<T>>? EarliestLane()
+    private Deque<Waiting<T>>? EarliestLane()
     {
-        Queue<Waiting<T>>? earliest = null;
+        Deque<Waiting<T>>? earliest = null;
         foreach (var lane in HasPause ? [] : _lanes)
         {
             if (lane.Count > 0 && (earliest is null || lane.Peek().Order < earliest.Peek().Order))
@@ -275,6 +306,6 @@ internal abstract class Outbox<T>(int lanes)
     {
         Interlocked.Add(ref _counts[lane], -count);
         if (_lanes[lane] is { Capacity: > MaximumKept, Count: <= MaximumKept / 2 } emptied)
-            emptied.TrimExcess(MaximumKept);
+            emptied.Resize(MaximumKept);
     }
 }

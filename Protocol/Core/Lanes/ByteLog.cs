@@ -262,20 +262,24 @@ internal sealed class ByteLog
         }
     }
 
-    /// <summary>Copies the messages before an offset, unless a part of the first one is freed. Owner only.</summary>
-    public IEnumerable<(byte[] Message, bool IsOverhead)> CopyMessages(long end)
+    /// <summary>Copies the messages that lie between two offsets, until the next one would exceed a size. Owner only.</summary>
+    public IEnumerable<(byte[] Message, bool IsOverhead)> CopyMessages(long start, long end, long room)
     {
-        var at = _freed;
-        if (!_cursor.IsAt(at))
-            yield break;
         HashSet<long> overhead;
         lock (_lock)
             overhead = [.. _overhead.Where(record => record.Messages > 0).Select(record => record.End)];
-        while (at < Math.Min(end, FindReadableEnd(end)))
+        for (var at = _cursor.NextRecord(_freed); at < Math.Min(end, FindReadableEnd(end));)
         {
-            var message = new byte[RecordHeader.Read(_reader.Slice(at, RecordHeader.MaximumLength).Span, out var header)];
-            Read(at + header, message);
-            at += header + message.Length;
+            var length = RecordHeader.Read(_reader.Slice(at, RecordHeader.MaximumLength).Span, out var header);
+            var isCopied = at >= start;
+            at += header + length;
+            if (!isCopied)
+                continue;
+            room -= length;
+            if (room < 0)
+                yield break;
+            var message = new byte[length];
+            Read(at - length, message);
             yield return (message, overhead.Contains(at));
         }
     }

@@ -21,7 +21,13 @@ internal readonly record struct Dropped(long Messages, long Bytes, long Overhead
 /// <summary>Copies of dropped messages, for a process that replaces their recipient.</summary>
 internal sealed class DroppedCopies
 {
+    // The transport's thread, which serves all peers, makes the copies.
+    private const long MaximumBytes = 16 << 20;
+
     private readonly HashSet<byte[]> _overhead = [];
+
+    /// <summary>How many more bytes may be copied.</summary>
+    public long Room { get; private set; } = MaximumBytes;
 
     public List<(int Lane, byte[] Message)> Messages { get; } = [];
 
@@ -32,6 +38,7 @@ internal sealed class DroppedCopies
     public void Add(int lane, byte[] message, bool isOverhead)
     {
         Messages.Add((lane, message));
+        Room -= message.Length;
         if (isOverhead)
             _overhead.Add(message);
     }
@@ -40,5 +47,6 @@ internal sealed class DroppedCopies
     {
         Messages.Clear();
         _overhead.Clear();
+        Room = MaximumBytes;
     }
 }

@@ -61,9 +61,6 @@ internal sealed class LaneSender(int lane, ByteLog log)
     /// <summary>The lane offset of the first byte that isn't acknowledged.</summary>
     public long FirstMissing => _acknowledgedPrefix;
 
-    /// <summary>Whether everything that was sent is acknowledged.</summary>
-    public bool IsCaughtUp => _acknowledgedPrefix == _next;
-
     /// <summary>Whether flow control prevents data from being sent.</summary>
     public bool IsBlocked
     {
@@ -119,13 +116,13 @@ internal sealed class LaneSender(int lane, ByteLog log)
     }
 
     /// <summary>Drops all accepted messages except held ones, and ends the epoch.</summary>
-    /// <param name="copies">Receives copies of them; null: no copies are needed.</param>
+    /// <param name="copies">Receives copies of those that have never been sent; null: no copies are needed.</param>
     public Dropped DropSent(DroppedCopies? copies)
     {
         var end = _held ?? log.EndEpoch();
         if (copies is not null)
         {
-            foreach (var (message, isOverhead) in log.CopyMessages(end.Offset))
+            foreach (var (message, isOverhead) in log.CopyMessages(_base + _next, end.Offset, copies.Room))
                 copies.Add(lane, message, isOverhead);
         }
         return log.Drop(end);

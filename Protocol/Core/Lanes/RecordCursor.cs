@@ -50,8 +50,8 @@ internal struct RecordCursor
         }
     }
 
-    /// <summary>Whether a record begins at an offset up to which all are acknowledged or dropped.</summary>
-    public readonly bool IsAt(long offset) => _position == offset;
+    /// <summary>Where the first record begins of which nothing is before the offset that the cursor has advanced to.</summary>
+    public readonly long NextRecord(long offset) => _position == offset ? offset : _recordEnd;
 
     /// <summary>Skips dropped records.</summary>
     public void SkipTo(in LogPosition position)

@@ -7,9 +7,6 @@ namespace ActorUdp.Protocol;
 /// </summary>
 internal sealed class SendLanes : IRecoverySink
 {
-    // The transport's thread, which serves all peers, copies these messages and queues them again.
-    private const long MaximumCopied = 256 << 10;
-
     // What a new TCP connection may send at once (RFC 6928).
     private const long LightBytes = 14_600;
 
@@ -116,20 +113,6 @@ internal sealed class SendLanes : IRecoverySink
 
     public LaneSender this[int lane] => _streams[lane];
 
-    /// <summary>Whether all reliable data that was sent is acknowledged.</summary>
-    public bool IsCaughtUp
-    {
-        get
-        {
-            foreach (var stream in _streams)
-            {
-                if (!stream.IsCaughtUp)
-                    return false;
-            }
-            return true;
-        }
-    }
-
     /// <summary>The size of a full datagram.</summary>
     public int DatagramSize
     {
@@ -224,13 +207,8 @@ internal sealed class SendLanes : IRecoverySink
     public Dropped DropAll() => Sum(stream => stream.Log.DropAll());
 
     /// <summary>Drops all accepted reliable messages except held ones.</summary>
-    /// <param name="copies">Receives copies of them unless there are too many; null: no copies are needed.</param>
-    public Dropped DropSent(DroppedCopies? copies)
-    {
-        if (copies is not null && Logs.Sum(log => log.QueuedBytes) > MaximumCopied)
-            copies = null;
-        return Sum(stream => stream.DropSent(copies));
-    }
+    /// <inheritdoc cref="LaneSender.DropSent" path="/param"/>
+    public Dropped DropSent(DroppedCopies? copies) => Sum(stream => stream.DropSent(copies));
 
     /// <summary>
     /// Limits the size of messages to the peer's maximum. If a larger one is already queued, all messages of its lane are

@@ -114,17 +114,10 @@ internal sealed class MessageAccount
     /// <summary>
     /// The sender may send messages of the last connection to another process, so nobody must have received them.
     /// </summary>
-    public void TakeBack(List<(int Lane, byte[] Message)> unread)
+    public void TakeBack(List<(int Lane, byte[] Message)> unsent)
     {
         var lost = _epochs.FindLast(epoch => epoch.Receiver is not null)!;
-        var ended = lost.Receiver!.EndedAt;
-        if (_link.Node.World.Ledger.Nodes.Any(
-            next => next.StartedAt >= ended && next.StartedAt - ended < SendSession.ReplacementTime))
-        {
-            // No real process is replaced as fast as this.
-            return;
-        }
-        foreach (var (lane, message) in unread.AsEnumerable().Reverse())
+        foreach (var (lane, message) in unsent.AsEnumerable().Reverse())
         {
             var number = --lost.End![lane];
             if (number < lost.Next[lane])
@@ -132,9 +125,9 @@ internal sealed class MessageAccount
             if (message.Length != _lanes[lane][(int)number])
                 throw new SimulationException($"{_link} takes back another message than number {number} on channel {lane}");
         }
-        UndeliveredExpected -= unread.Count;
-        _takenBack += unread.Count;
-        unread.Clear();
+        UndeliveredExpected -= unsent.Count;
+        _takenBack += unsent.Count;
+        unsent.Clear();
     }
 
     /// <summary>Checks a message that was delivered from a connection of this sender.</summary>

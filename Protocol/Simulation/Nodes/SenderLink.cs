@@ -37,7 +37,7 @@ internal sealed class SenderLink : EndpointLink, ISender
         {
             Owner = Owner,
             Refuses = node.Refuses,
-            TakesBack = unread => Account!.TakeBack(unread),
+            TakesBack = unsent => Account!.TakeBack(unsent),
         };
         Account = World.Ledger.Open(this);
         _check = new SenderCheck(this);

@@ -52,7 +52,7 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
         var message = new Waiting<int>(number, lane, run.Clock.NowNanos);
         var way = WayOf(State, lane);
         if (way == Way.AkkaRemote)
-            SendOverAkkaRemote(message);
+            TrySendOverAkkaRemote(message);
         else if (way == Way.Outbox || !TryQueue(message))
             TryAdd(number, lane, message.Since);
     }
@@ -146,8 +146,11 @@ internal sealed class UpgradeSender(UpgradeRun run) : Outbox<int>(UpgradeRun.Lan
         return result == SendResult.Accepted;
     }
 
-    protected override void SendOverAkkaRemote(in Waiting<int> waiting) =>
+    protected override bool TrySendOverAkkaRemote(in Waiting<int> waiting)
+    {
         run.Process?.SendOverAkkaRemote(waiting.Message, waiting.Lane);
+        return true;
+    }
 
     private void Publish()
     {

@@ -53,7 +53,7 @@ public class ByteLogSpec
         var record = log.ReadableEnd / 10;
 
         log.Free(3 * record);
-        Assert.Equal([false, true, false], log.CopyMessages(6 * record).Select(copy => copy.IsOverhead));
+        Assert.Equal([false, true, false], log.CopyMessages(0, 6 * record, long.MaxValue).Select(copy => copy.IsOverhead));
         log.Free((4 * record) + 1);
 
         Assert.Equal(new(6, 6 * size, 3, 3 * size), log.DropAll());
@@ -76,16 +76,20 @@ public class ByteLogSpec
     }
 
     [Theory]
-    [InlineData(3 * 102, 7)]
-    [InlineData((3 * 102) + 50, 0)]
-    public void Messages_are_copied_unless_a_part_of_the_first_one_is_acknowledged(int acknowledged, int copied)
+    [InlineData(3 * 102, 3 * 102, 10_000, 3, 7)]
+    [InlineData((3 * 102) + 50, (3 * 102) + 50, 10_000, 4, 6)]
+    [InlineData(50, (5 * 102) + 1, 10_000, 6, 4)]
+    [InlineData(0, 102, 250, 1, 2)]
+    public void Only_whole_messages_behind_an_offset_are_copied(int acknowledged, int start, int room, int first, int copied)
     {
         var log = new ByteLog(100_000, 0.75);
         for (byte i = 0; i < 10; i++)
             Append(log, [i, .. new byte[99]]);
         log.Free(acknowledged);
 
-        Assert.Equal(Enumerable.Range(3, copied), log.CopyMessages(log.ReadableEnd).Select(copy => (int)copy.Message[0]));
+        var copies = log.CopyMessages(start, log.ReadableEnd, room);
+
+        Assert.Equal(Enumerable.Range(first, copied), copies.Select(copy => (int)copy.Message[0]));
     }
 
     [Fact]

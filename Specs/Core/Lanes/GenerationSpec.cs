@@ -42,7 +42,7 @@ public class GenerationSpec
             }
             BinaryPrimitives.WriteInt32LittleEndian(message, number);
             Assert.Equal(SendResult.Accepted, _log.Append(message, default, default, 0, out _));
-            Assert.Equal(message, Assert.Single(_log.CopyMessages(_log.ReadableEnd)).Message);
+            Assert.Equal(message, Assert.Single(_log.CopyMessages(0, _log.ReadableEnd, long.MaxValue)).Message);
             _log.Free(_log.ReadableEnd);
             Assert.True(_log.IsEmpty);
         }

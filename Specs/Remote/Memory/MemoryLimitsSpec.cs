@@ -76,7 +76,7 @@ public sealed class MemoryLimitsSpec : HeapNodesSpec
         for (var i = 0; i < 40; i++)
             store.Tell(new byte[MiB]);
 
-        await Warns(warnings, "nothing listens at its node's port, and more than 16 MiB");
+        await Warns(warnings, "nothing listens at its node's port, and more than 32 MiB");
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class MemoryLimitsSpec : HeapNodesSpec
     {
         const int Heap = 16 * MiB;
         var firewall = new Firewall();
-        var a = Start(UdpOnly, new() { Heap = Heap, Collector = new FixedUse { Bytes = Heap } });
+        var a = Start(UdpOnly, new() { Heap = Heap, Allocated = EndlessGarbage() });
         var silent = Start(UdpOnly, new() { Network = firewall.Network });
         var healthy = Start(UdpOnly);
         var deadLetters = Collect<DeadLetter>(a);
@@ -155,8 +155,9 @@ public sealed class MemoryLimitsSpec : HeapNodesSpec
     {
         const int Messages = 500;
         var firewall = new Firewall { IsClosed = true };
-        var a = Start(UdpOnly, new() { Network = firewall.Network });
+        var a = Start(UdpOnly, new() { Network = firewall.Network, Allocated = EndlessGarbage() });
         var target = a.Provider.ResolveActorRef($"{Start(UdpOnly).Address}/user/archive");
+        target.Tell("the only one that waits as an object");
         object message = isArray ? new byte[10_000] : Histogram.Of(1);
 
         for (var i = 0; i < Messages; i++)

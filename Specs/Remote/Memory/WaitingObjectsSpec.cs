@@ -3,7 +3,7 @@ using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.Specs.Remote;
 
-/// <summary>A backlog beyond the budget costs no message while the heap has room, as with DotNetty.</summary>
+/// <summary>A backlog beyond the budget waits as objects. For a node that confirms it, there is no limit.</summary>
 public sealed class WaitingObjectsSpec : HeapNodesSpec
 {
     private const int Heap = 8 << 20;
@@ -17,15 +17,15 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
 
     private static readonly string _document = new('x', Size);
 
-    private readonly FixedUse _heap = new();
     private readonly Firewall _firewall = new();
     private readonly RemoteNode _sender;
     private readonly RemoteNode _late;
     private readonly ConcurrentQueue<DeadLetter> _deadLetters;
+    private long _allocated;
 
     public WaitingObjectsSpec()
     {
-        _sender = Start(Settings, new() { Heap = Heap, Collector = _heap });
+        _sender = Start(Settings, new() { Heap = Heap, Allocated = () => Volatile.Read(ref _allocated) });
         _late = Start(Settings, new() { Network = _firewall.Network });
         _deadLetters = Collect<DeadLetter>(_sender);
     }
@@ -42,24 +42,23 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
         _firewall.IsClosed = true;
 
         var store = Send(_late, Messages, isArray);
-        await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.Objects.AreKept, () => "No objects wait.");
+        await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.Objects > 0, () => "No objects wait.");
         Assert.InRange(BudgetOf(_sender).Sending.Used, 0, Heap / 2);
         _firewall.IsClosed = false;
 
         await Arrive(probe, Messages);
         Assert.Empty(_deadLetters);
-        await Eventually.Holds(() => !store.Peer.OverflowQueue.Limits.Objects.AreKept, () => "Objects still wait.");
+        await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.Objects == 0, () => "Objects still wait.");
     }
 
     [Fact]
-    public async Task A_full_heap_refuses_new_messages_and_keeps_those_that_wait()
+    public async Task A_silent_node_gets_no_more_objects_when_they_may_have_become_large()
     {
         var probe = _late.Probe("store");
         var store = await Stall();
 
-        _heap.Bytes = Heap;
+        _allocated = Heap / 8;
         store.Tell(new Page(-1, _document));
-        _heap.Bytes = 0;
         _firewall.IsClosed = false;
 
         await Arrive(probe, Messages);
@@ -67,31 +66,55 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
     }
 
     [Fact]
-    public async Task A_node_that_has_confirmed_nothing_of_its_backlog_leaves_more_of_the_heap()
+    public async Task A_node_that_has_never_answered_has_a_limit_in_bytes()
     {
-        // The first dial isn't overdue, however long it takes.
         _firewall.IsClosed = true;
-        var store = Send(_late, Messages, isArray: false);
-        await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.Objects.AreKept, () => "No objects wait.");
+        var store = Send(_late, 1, isArray: false);
 
-        _heap.Bytes = Heap * 11 / 16;
-        store.Tell(new Page(-1, _document));
+        _allocated = Heap / 8;
+        Send(_late, Messages, isArray: false);
 
-        await Eventually.Holds(() => !_deadLetters.IsEmpty, () => "The message waits.");
-        Assert.Equal(-1, ((Page)Assert.Single(_deadLetters).Message).Number);
+        await Eventually.Holds(() => _deadLetters.Count >= Messages * 3 / 4, () => $"It has refused {_deadLetters.Count}.");
+        Assert.Equal(1, store.Peer.OverflowQueue.Limits.Objects);
     }
 
     [Fact]
-    public async Task A_silent_node_gives_up_its_objects_if_a_large_message_needs_the_heap()
+    public async Task A_node_that_confirms_its_backlog_has_no_limit_whatever_the_application_allocates()
+    {
+        const string Observed = $"{Settings}\n{ObservedSerializer.ParallelSettings}";
+        var sender = Start(Observed, new() { Heap = Heap, Allocated = EndlessGarbage() });
+        var slow = Start(Observed, new() { Heap = Heap });
+        var (probe, deadLetters, calls) = (slow.Probe("store"), Collect<DeadLetter>(sender), 0);
+        var store = (UdpActorRef)sender.Provider.ResolveActorRef($"{slow.Address}/system/store");
+        await sender.Reaches(slow);
+        ObservedSerializer.Observer.Of(sender.System).Serializing = _ => Interlocked.Increment(ref calls);
+        using var mayRead = new ManualResetEventSlim();
+        ObservedSerializer.Observer.Of(slow.System).Deserializing = _ => mayRead.Wait(TimeLimit);
+
+        // On a busy machine, an answer may be overdue for a moment.
+        for (var number = 0; number < Messages; number++)
+        {
+            await Eventually.Holds(() => !store.Peer.OverflowQueue.Limits.IsSilent, () => "The node is silent.");
+            store.Tell(new Numbered(_document, number));
+        }
+
+        Assert.InRange(store.Peer.OverflowQueue.Limits.Objects, Messages / 4, Messages);
+        mayRead.Set();
+        for (var number = 0; number < Messages; number++)
+            Assert.Equal(number, (await probe.ExpectMsgAsync<Numbered>(TimeLimit)).Number);
+        Assert.Equal((0, Messages), (deadLetters.Count, calls));
+    }
+
+    [Fact]
+    public async Task A_silent_node_gives_up_its_messages_if_a_large_one_needs_the_memory()
     {
         var store = await Stall();
         await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.IsSilent, () => "The node isn't silent.");
         Assert.Empty(_deadLetters);
 
-        _heap.Bytes = Heap * 11 / 16;
-        BudgetOf(_sender).Sending.Lent = Heap / 16;
+        BudgetOf(_sender).Sending.Lent = Heap / 4;
 
-        await Eventually.Holds(() => _deadLetters.Count >= Messages * 3 / 4, () => $"It has given up {_deadLetters.Count}.");
+        await Eventually.Holds(() => BudgetOf(_sender).Sending.Admits(0), () => $"It has given up {_deadLetters.Count}.");
         Assert.True(store.Peer.Snapshot.Answers);
     }
 
@@ -111,7 +134,7 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
         await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.IsSilent, () => "The node isn't silent.");
 
         // A large message of a third node takes the rest of the budget.
-        _heap.Bytes = Heap;
+        _allocated = Heap;
         BudgetOf(_sender).Sending.Lent = received;
         store.Tell("second");
         firewall.IsClosed = false;
@@ -126,7 +149,6 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
         var probe = _late.Probe("store");
         await _sender.Reaches(_late);
         _firewall.IsClosed = true;
-        _heap.Bytes = Heap;
         var store = _sender.Provider.ResolveActorRef($"{_late.Address}/system/store");
         for (var number = 0; number < 6; number++)
             store.Tell(new byte[Heap / 16]);
@@ -164,7 +186,7 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
         await _sender.Reaches(_late);
         _firewall.IsClosed = true;
         var store = Send(_late, Messages, isArray: false);
-        await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.Objects.AreKept, () => "No objects wait.");
+        await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.Objects > 0, () => "No objects wait.");
         return store;
     }
 

@@ -147,7 +147,8 @@ public sealed class OwnSerializerSpec : IAsyncLifetime
     [Trait("Category", "Slow")]
     public async Task Akka_gets_the_messages_for_a_node_with_DotNetty_only_after_a_call_has_ended()
     {
-        RemoteNode a = Start("a"), b = Start("b", remoting: Remoting.DotNetty);
+        // With this limit, messages are serialized before it is known who gets them.
+        RemoteNode a = Start("a", "actor-udp.send-queue.overflow = 64 MiB"), b = Start("b", remoting: Remoting.DotNetty);
         var inbox = InboxesOnOwnLanes(a, b, count: 1)[0];
         var calls = CallsOf(a).Writing;
 
@@ -189,6 +190,26 @@ public sealed class OwnSerializerSpec : IAsyncLifetime
             await ExpectAsync(inbox.Probe, number);
     }
 
+    [Theory]
+    [InlineData(Remoting.Udp)]
+    [InlineData(Remoting.DotNetty)]
+    public async Task A_message_that_waits_for_the_first_answer_is_serialized_once(Remoting remoting)
+    {
+        var firewall = new Firewall { IsClosed = true };
+        RemoteNode a = Start("a", firewall: firewall), b = Start("b", remoting: remoting);
+        var inbox = InboxesOnOwnLanes(a, b, count: 1)[0];
+        var calls = 0;
+        CallsOf(a).Writing.During = _ => Interlocked.Increment(ref calls);
+
+        for (var number = 0; number < 1_000; number++)
+            inbox.Remote.Tell(Parcel.Of(number));
+        firewall.IsClosed = false;
+
+        for (var number = 0; number < 1_000; number++)
+            await ExpectAsync(inbox.Probe, number);
+        Assert.Equal(1_000, calls);
+    }
+
     [Fact]
     public async Task A_message_is_only_measured_or_encoded_again_in_the_turn_of_its_node()
     {
@@ -196,7 +217,8 @@ public sealed class OwnSerializerSpec : IAsyncLifetime
         var recipient = (UdpActorRef)InboxesOnOwnLanes(a, b, count: 1)[0].Remote;
         await BlockAsync(CallsOf(a).Writing, () => recipient.Tell(Parcel.Of(1)));
         var (encoder, peer) = (NodeWiring.Of(a.System)!.TurnEncoder, NodeWiring.Of(a.System)!.Peers.Find(b.Address)!);
-        var again = new Thread(() => encoder.EncodeAgain(Parcel.Of(2), sender: null, recipient, peer));
+        var waiting = OutboundWireRecord.OfObject(Parcel.Of(2), sender: null, recipient, new());
+        var again = new Thread(() => encoder.EncodeWaiting(waiting, peer));
 
         again.Start();
 

@@ -6,8 +6,6 @@ namespace ActorUdp.Specs.Remote;
 /// <summary>The order in which the messages for one node leave its mailbox. One thread plays all writers.</summary>
 public sealed class PeerMailboxSpec : NodesSpec
 {
-    private const int Lanes = 3;
-
     private static readonly string[] _regions = ["/system/sharding/carts", "/system/sharding/users"];
 
     private readonly PeerMailbox _mailbox = new();
@@ -17,7 +15,6 @@ public sealed class PeerMailboxSpec : NodesSpec
     // The messages that aren't written yet, and those that a writer has, with their queues.
     private readonly List<Outgoing> _waiting = [];
     private readonly List<MailboxQueue> _served = [];
-    private readonly bool[] _isFull = new bool[Lanes + 1];
     private int _scheduled;
 
     public PeerMailboxSpec() => _node = Start("a", Remoting.Udp);
@@ -25,14 +22,11 @@ public sealed class PeerMailboxSpec : NodesSpec
     [Fact]
     public void Drawn_messages_keep_their_order_and_all_find_a_writer()
     {
-        _mailbox.IsFull = lane => _isFull[lane];
         for (var round = 0; round < 300; round++)
         {
             for (var step = _random.Next(100); step > 0; step--)
-                _random.GetItems<Action>([Add, Add, Add, Write, Write, ChangeLane], 1)[0]();
+                _random.GetItems<Action>([Add, Add, Add, Write, Write], 1)[0]();
 
-            Array.Clear(_isFull);
-            _scheduled += _mailbox.Resume() ? 1 : 0;
             while (_scheduled + _served.Count > 0)
                 Write();
 
@@ -76,11 +70,15 @@ public sealed class PeerMailboxSpec : NodesSpec
             return earlier.Sequence.Region is null || earlier.Sequence.Region == ended.Actor.Path.ToStringWithoutAddress();
         if (earlier.Recipient.IsDaemon)
             return later.Lane != 0 || later.Recipient.IsDaemon;
+        if (later.Lane == LaneChoice.AllLanes || earlier.Lane == LaneChoice.AllLanes)
+            return IsForActor(later) && IsForActor(earlier);
         if (later.Sequence is { Region: { } region, Name: null })
             return earlier.Sequence.Region == region;
         var hasSameRecipient = later.Recipient.Equals(earlier.Recipient) && later.Sequence == earlier.Sequence;
         return hasSameRecipient && earlier.Message is not DeathWatchNotification;
     }
+
+    private static bool IsForActor(Outgoing message) => message is { Lane: not LaneIds.Control, Sequence.Region: null };
 
     private UdpActorRef Ref(string path) => (UdpActorRef)_node.Provider.ResolveActorRef($"akka.tcp://b@127.0.0.1:1{path}");
 
@@ -88,14 +86,15 @@ public sealed class PeerMailboxSpec : NodesSpec
     {
         var number = _random.Next(6);
         var region = _random.Next(_regions.Length);
-        var worker = new Outgoing(new object(), null, Ref($"/user/w{number}"), default) { Lane = 1 + (number % Lanes) };
-        var forRegion = new Outgoing(new object(), null, Ref(_regions[region]), default) { Lane = 1 + region };
+        var worker = new Outgoing(new object(), null, Ref($"/user/w{number}"), default) { Lane = LaneIds.FirstOrdinary };
+        var forRegion = worker with { Recipient = Ref(_regions[region]) };
         return _random.Next(20) switch
         {
             0 => new(new object(), null, Ref("/remote"), default),
             1 => worker with { Message = new DeathWatchNotification(Ref("/user/session"), true, false) },
             2 => worker with { Message = new DeathWatchNotification(forRegion.Recipient, true, false) },
             3 or 4 => forRegion with { Sequence = new(_regions[region], Name: null) },
+            5 when _random.Next(4) == 0 => new(new object(), null, Ref("/"), default) { Lane = LaneChoice.AllLanes },
             < 12 => forRegion with { Sequence = new(_regions[region], $"{number}") },
             _ => worker,
         };
@@ -131,15 +130,8 @@ public sealed class PeerMailboxSpec : NodesSpec
         _served.Add(queue);
 
         Assert.DoesNotContain(_waiting.Take(PlaceOf(next)), earlier => MustFollow(next, earlier));
-        Assert.False(_isFull[next.Lane]);
         Assert.InRange(_served.Count(served => served.Peek().NeedsTurn), 0, 1);
         Assert.InRange(_served.Count, 1, ReadyQueues.MaximumWriters + 1);
-    }
-
-    private void ChangeLane()
-    {
-        _isFull[1 + _random.Next(Lanes)] = _random.Next(2) == 0;
-        _scheduled += _mailbox.Resume() ? 1 : 0;
     }
 
     private int PlaceOf(Outgoing message) => _waiting.FindIndex(waiting => ReferenceEquals(waiting.Message, message.Message));

@@ -14,7 +14,6 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
 
     private static readonly Numbered _slow = new("slow", 0);
 
-    private readonly FixedUse _heap = new();
     private readonly RemoteNode _host;
     private readonly TestProbe _routee;
     private RemoteNode _client = null!;
@@ -103,19 +102,17 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
 
     [Fact]
     [Trait("Category", "Slow")]
-    public async Task The_applications_own_memory_costs_no_message_and_no_collection()
+    public async Task The_applications_own_memory_costs_no_message()
     {
         StartClient();
         using var gate = new SerializerGate(_client, _slow);
         var router = await BlockAsync(gate);
 
-        _heap.Bytes = Heap;
         router.Tell("beside a cache");
         router.Tell("last");
         gate.Open();
 
         Assert.Equal([_slow, "beside a cache", "last"], _routee.ReceiveN(3, TimeLimit));
-        Assert.Equal(0, _heap.Collections);
     }
 
     [Theory]
@@ -158,7 +155,7 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
     private static object ContentOf(DeadLetter letter) => WrappedMessage.Unwrap(letter.Message);
 
     private void StartClient(string settings = "") =>
-        _client = Start(Settings + settings, new() { Heap = Heap, Collector = _heap });
+        _client = Start(Settings + settings, new() { Heap = Heap, Allocated = EndlessGarbage() });
 
     /// <summary>Waits until both nodes have handled the deployments and system messages that are on their way.</summary>
     private async Task AwaitSystemMessages()

@@ -17,17 +17,16 @@ public sealed class VotingSpec : NetworkSpec
     public async Task Several_crashes_cost_a_survivor_a_few_messages_for_each_member()
     {
         const int Members = 9;
-        using var metrics = new CollectedMetrics();
         var nodes = await Start(Members);
         var survivors = nodes[..^3];
         var ended = survivors.Select(node => Events(node, typeof(MemberEnded))).ToArray();
-        var before = Sent(metrics, survivors);
+        var before = Sent(survivors);
 
         foreach (var victim in nodes[^3..])
             await Network.Crash(victim.Name);
         await Agree(survivors);
 
-        Assert.InRange((Sent(metrics, survivors) - before) / survivors.Length, 1, 15 * Members);
+        Assert.InRange((Sent(survivors) - before) / survivors.Length, 1, 15 * Members);
         Assert.All(ended, probe => Assert.Equal([6, 6, 6], All<MemberEnded>(probe).Select(member => member.Votes)));
     }
 
@@ -35,17 +34,16 @@ public sealed class VotingSpec : NetworkSpec
     [Fact]
     public async Task Votes_that_stay_the_same_are_only_renewed_five_times_a_second()
     {
-        using var metrics = new CollectedMetrics();
         var nodes = await Start(4);
         await Network.Crash(nodes[2].Name);
         await Network.Crash(nodes[3].Name);
         await Network.Advance(Ms(500));
-        var before = Sent(metrics, nodes[..1]);
+        var before = Sent(nodes[..1]);
 
         await Network.Advance(S(1));
 
         // Six messages with questions, six with answers, and the Beats, heartbeats and gossip of that second.
-        Assert.InRange(Sent(metrics, nodes[..1]) - before, 10, 35);
+        Assert.InRange(Sent(nodes[..1]) - before, 10, 35);
     }
 
     /// <summary>Members vote after 250 ms of silence. The next regular question would follow after 360 ms.</summary>
@@ -63,8 +61,8 @@ public sealed class VotingSpec : NetworkSpec
         Assert.Single(All(ended));
     }
 
-    private static long Sent(CollectedMetrics metrics, SimulatedNode[] nodes) =>
-        nodes.Sum(node => metrics.Read("actorudp.message.sent", node.Address));
+    // Not from the metrics, because nodes of other specs have the same addresses.
+    private static long Sent(SimulatedNode[] nodes) => nodes.Sum(node => node.Udp.Core.Services.Counters.Sends.Read().Messages);
 
     private static bool SeesOnly(SimulatedNode node, int count)
     {

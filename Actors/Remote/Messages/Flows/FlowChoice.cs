@@ -66,6 +66,6 @@ internal sealed class FlowChoice(RemotePeers peers, PassiveConnections passive)
     {
         if (peer is not { Snapshot: { IsConnected: false, UsesAkkaRemote: false } })
             return false;
-        return lane != LaneIds.Control && peer.OverflowQueue.CountOf(lane) > 0;
+        return lane != LaneIds.Control && peer.OverflowQueue.HasBacklog(peer.Snapshot.State, lane);
     }
 }

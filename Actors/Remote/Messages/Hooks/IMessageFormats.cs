@@ -9,7 +9,7 @@ internal interface IMessageFormats
     /// <param name="message">The message.</param>
     /// <param name="peer">The node.</param>
     /// <param name="serialized">The result.</param>
-    /// <returns>False if each process gets the message in the default format.</returns>
+    /// <returns>False if the message has the default format.</returns>
     bool TrySerialize(object message, KnownPeer peer, out SerializedMessage serialized);
 
     /// <summary>Returns what reads the messages with a serializer's ID and manifest; null: only Akka does.</summary>
@@ -28,24 +28,9 @@ internal readonly record struct SerializedMessage(int Serializer, string Manifes
     /// <summary>The only process that may get the message in this format; null: any.</summary>
     public Incarnation? Reader { get; init; }
 
-    /// <summary>The formats to choose from when it is known which one the process gets; null if it is known.</summary>
-    public FormatChoice? Choice { get; init; }
-}
-
-/// <summary>
-/// A message in several formats. Each process gets all messages of a type in one format, so the first ones wait until it has said
-/// which. Thread-safe.
-/// </summary>
-internal abstract class FormatChoice
-{
-    /// <summary>The size of all formats in bytes.</summary>
-    public abstract long Size { get; }
-
     /// <summary>
-    /// Returns the message as a process gets it, without code of the application; null: the process hasn't answered yet.
+    /// Set if there are no bytes, because the process must first say which formats it accepts. It returns whether that has
+    /// happened, and asks otherwise. It calls no code of the application.
     /// </summary>
-    /// <exception cref="Exception">
-    /// The process only understands the default format, whose serializer has thrown this exception.
-    /// </exception>
-    public abstract SerializedMessage? For(Incarnation reader);
+    public Func<Incarnation, bool>? IsFormatKnown { get; init; }
 }

@@ -189,10 +189,12 @@ internal sealed class AkkaLink(
         HasLatePeer = false;
         foreach (var peer in Peers)
         {
-            peer.OverflowQueue.TakePrepared();
+            peer.OverflowQueue.Writer.TakePrepared();
             if (peer.OverflowQueue.Collect(now) is not { } since)
                 continue;
             dials.OnMessageWaits(since);
+            if (peer.Snapshot.IsInDoubt)
+                Link.Connection.Ping();
             if (Link.Route.IsConnected)
                 continue;
             peer.Snapshot = peer.Snapshot with { WaitedAt = since };
@@ -214,6 +216,7 @@ internal sealed class AkkaLink(
         var refusedAt = Link.RefusedAt;
         TellApplication(refusedAt, work, now);
         var closedAt = refusedAt ?? (RefusedInSilenceAt() is { } overTcp && !MayRun ? overTcp : null);
+        var isInDoubt = closedAt.HasValue || Link.Connection.IsInDoubt(now);
         var more = false;
         foreach (var peer in Peers)
         {
@@ -222,8 +225,8 @@ internal sealed class AkkaLink(
 
             // 4. Publish the snapshot.
             Publish(peer);
-            if (closedAt.HasValue != peer.Snapshot.IsPortClosed)
-                peer.Snapshot = peer.Snapshot with { IsPortClosed = closedAt.HasValue };
+            if (closedAt.HasValue != peer.Snapshot.IsPortClosed || isInDoubt != peer.Snapshot.IsInDoubt)
+                peer.Snapshot = peer.Snapshot with { IsPortClosed = closedAt.HasValue, IsInDoubt = isInDoubt };
             reports.CheckThrottle(peer);
 
             // 5. Send the waiting messages along the route, or give them up.
@@ -236,8 +239,6 @@ internal sealed class AkkaLink(
             flows.EndTurn(peer, now);
         }
         LimitIfPortIsClosed(closedAt, now);
-        foreach (var peer in Peers)
-            peer.ResumeObjects();
         return more;
     }
 
@@ -281,11 +282,11 @@ internal sealed class AkkaLink(
     void IAkkaLink.OnBlockedProcessAnswered() =>
         GiveUp(new(UnsentReason.Quarantined, ReasonText.NodeQuarantined) { IsKnown = true });
 
-    void IAkkaLink.SendAgain(List<(int Lane, byte[] Message)> unread)
+    void IAkkaLink.SendAgain(List<(int Lane, byte[] Message)> unsent)
     {
         // If several names of actor systems share the connection, all but one are wrong. Then the messages are reported as lost.
         if (Peers is [var peer])
-            new UnreadMessages(refs, encoder, Link, peer).SendAgain(unread);
+            new UnsentMessages(refs, encoder.Protobuf, Link, peer).SendAgain(unsent);
     }
 
     void IAkkaLink.OnRemoved(string? refusal, MonotonicNanos now)
@@ -376,9 +377,7 @@ internal sealed class AkkaLink(
 
         // Akka's own remoting must not call a serializer that is still busy with an earlier message for this node.
         var isPostponed = Link.Route.State == RouteState.AkkaRemote && peer.HasWaiting && peer.Turn.Postpones(peer);
-        if (Link.Route.State == RouteState.AkkaRemote)
-            queue.RestoreObjects();
-        if (!isPostponed && queue.Move(Link.Route.State))
+        if (!isPostponed && queue.Send(Link.Route.State))
             return true;
         if (queue.SystemMessages > _local.Limits.SystemMessages && Uid.IsKnown)
         {
@@ -406,8 +405,8 @@ internal sealed class AkkaLink(
         var refuses = hasNeverAnswered && queue.SystemMessages >= _local.Limits.SystemMessages;
         if (refuses != peer.Snapshot.RefusesSystemMessages)
             peer.Snapshot = peer.Snapshot with { RefusesSystemMessages = refuses };
-        if (peer.HasWaiting && encoder.MayRenew)
-            RenewOutdated(peer);
+        if (peer.HasWaiting)
+            Rewrite(peer);
         if (queue.HasSentSystemMessage && Link.Connection.IsDrained)
             queue.HasSentSystemMessage = false;
     }
@@ -434,7 +433,6 @@ internal sealed class AkkaLink(
     private void Remove(RemotePeer peer)
     {
         peers.Remove(peer);
-        peer.OverflowQueue.Limits.EndTurn(hasRecords: false, hasObjects: false);
         flows.OnRetired(peer);
     }
 
@@ -503,12 +501,8 @@ internal sealed class AkkaLink(
             Link.Route.CheckSoon();
     }
 
-    private void RenewOutdated(RemotePeer peer) => peer.OverflowQueue.RenewOutdated(record =>
-        encoder.EncodeAgain(record.Message, record.Sender, record.Recipient, peer) with
-        {
-            Kind = record.Kind,
-            Checkpoint = record.Checkpoint,
-        });
+    // A method of its own, so that other turns allocate no closure.
+    private void Rewrite(RemotePeer peer) => peer.OverflowQueue.Writer.Rewrite(record => encoder.EncodeWaiting(record, peer));
 
     private void OnVacant(MonotonicNanos at) => Array.ForEach(Peers, peer => peer.NoProcessTimes.OnAllPaths = at.Value);
 

@@ -1,15 +1,14 @@
 using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
-using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// The records that wait for a peer: for its path, for room in a send queue, or for their format. System messages, markers and
-/// latches always pass through here, so that only the sender's turn follows them. Owned by that turn, except for
-/// <see cref="TryAdd"/>.
+/// The records that wait for a peer: for its process, for room in a send queue, or for their format. System messages, markers and
+/// latches always pass through here, so that only the sender's turn follows them. That turn calls no serializer. Its
+/// <see cref="Writer"/> does. Owned by the turn, except for <see cref="TryAdd"/> and <see cref="TryKeepObject"/>.
 /// </summary>
 internal sealed class OverflowQueue(
     LocalNode local, KnownPeer peer, WaitingMessages limits, AkkaCalls akka, CheckpointNumbers checkpoints)
@@ -18,11 +17,11 @@ internal sealed class OverflowQueue(
     // So many records of the control lane may exceed the limits. Heartbeats wait for a turn behind each system message.
     private const int ControlReserve = 16;
 
-    // Messages that other threads serialize, the oldest request first.
-    private readonly Queue<(int Lane, Task<Waiting<OutboundWireRecord>[]> Records)> _prepared = new();
+    // How often one turn adds barriers around selections.
+    private const int MaximumAdvances = 256;
 
-    // One lane after the other, because each would occupy a thread while it waits for the application's serializer.
-    private readonly OrderedCalls _preparing = new(work => local.Messages.Execute(work));
+    // Null until the first selection with a pattern.
+    private volatile SelectionOrder? _selections;
 
     // Why no other object takes the messages after this one is closed.
     private Rejection? _refusal;
@@ -31,10 +30,9 @@ internal sealed class OverflowQueue(
     private long _newest = long.MinValue;
     private long _limitedUntil = long.MinValue;
 
-    // Whether a record that only has its bytes may wait.
-    private bool _hasStored;
-
     public WaitingMessages Limits => limits;
+
+    public BacklogWriter Writer => field ??= new(local, peer, this);
 
     /// <summary>Whether <see cref="LimitForClosedPort"/> may find something to give up.</summary>
     public bool IsTooLongForClosedPort => limits.Bytes > local.Limits.ForClosedPorts && _newest > _limitedUntil;
@@ -53,6 +51,23 @@ internal sealed class OverflowQueue(
     /// <inheritdoc cref="WaitingMessages.HasDeadLetters"/>
     public bool HasDeadLetters => limits.HasDeadLetters;
 
+    /// <summary>Returns null if the next message of a lane must be serialized now. Any thread.</summary>
+    public WaitingObject? TryKeepObject(int lane)
+    {
+        var isBackedUp = HasBacklog(RouteState.Udp, lane);
+        var isFree = !isBackedUp && peer.Snapshot.IsConnected;
+        return isFree || lane == LaneIds.Control ? null : limits.TryKeepObject(isBackedUp);
+    }
+
+    /// <inheritdoc/>
+    public override bool HasBacklog(RouteState state, int lane)
+    {
+        // In the order in which a selection moves.
+        if (lane != LaneIds.Control && CountOf(LaneChoice.AllLanes) != 0)
+            return true;
+        return _selections?.Owes(lane) == true || base.HasBacklog(state, lane);
+    }
+
     /// <summary>Lets a record wait. Any thread.</summary>
     /// <param name="record">The record.</param>
     /// <param name="lane">Its lane.</param>
@@ -66,6 +81,12 @@ internal sealed class OverflowQueue(
         refusal = record.IsSystemMessage && known.RefusesSystemMessages
             ? new(UnsentReason.QueueFull, "too many system messages already wait for this node")
             : limits.TryReserve(shared, isForced);
+        var hasObject = record is { IsSystem: false, Message: not StoredMessage };
+        if (refusal is { Reason: UnsentReason.QueueFull } && hasObject && limits.TryExceedBudget() is { } waiting)
+        {
+            shared = record with { Payload = [], Compressed = null, AsObject = waiting };
+            refusal = limits.TryReserve(shared, isForced: true);
+        }
         if (refusal is not null)
             return false;
         if (TryAddReserved(shared, lane))
@@ -74,43 +95,26 @@ internal sealed class OverflowQueue(
         return false;
     }
 
+    /// <summary>Sends some of the records on the route's path, if it has one.</summary>
+    /// <returns>Whether more of them can be sent at once.</returns>
+    public bool Send(RouteState state)
+    {
+        _selections?.CheckConnection(peer.Snapshot.Parameters.Epoch);
+        for (var advances = 0; advances < MaximumAdvances; advances++)
+        {
+            if (Move(state))
+                return true;
+            if (!state.IsConnected() || _selections?.TryAdvance() != true)
+                return false;
+        }
+        return true;
+    }
+
+    /// <summary>The connection has ended, and messages from its send queues will return to their lanes.</summary>
+    public void OnReturning() => _selections?.CheckConnection(epoch: 0);
+
     /// <summary>Whether the first record of a lane belongs to a system message, and has waited since a time or longer.</summary>
     public bool HasSystemMessageSince(long time) => Firsts.Any(first => first.Message.IsSystem && first.Since <= time);
-
-    /// <summary>
-    /// Lets messages wait before all others of a lane. Another thread creates them, because serializers call the application.
-    /// </summary>
-    public void Prepare(int lane, IEnumerable<Waiting<OutboundWireRecord>> create)
-    {
-        Pause(lane);
-        var records = new TaskCompletionSource<Waiting<OutboundWireRecord>[]>();
-        _prepared.Enqueue((lane, records.Task));
-        _preparing.Add(() =>
-        {
-            records.SetResult([.. create.Select(Reserve)]);
-            Wake();
-        });
-
-        Waiting<OutboundWireRecord> Reserve(Waiting<OutboundWireRecord> waiting)
-        {
-            limits.TryReserve(waiting.Message, isForced: true);
-            return waiting with { Message = limits.Shrink(waiting.Message, lane) };
-        }
-    }
-
-    /// <summary>Puts the prepared messages into their lanes.</summary>
-    public void TakePrepared()
-    {
-        while (_prepared.TryPeek(out var next) && next.Records.IsCompleted)
-        {
-            // Without a payload, a message was already reported as lost.
-            var records = _prepared.Dequeue()
-                .Records.Result.ToLookup(waiting => waiting.Message is { HasMessage: true, Payload: null });
-            foreach (var lost in records[true])
-                lost.Message.Checkpoint?.Cancel();
-            Resume(next.Lane, [.. records[false]]);
-        }
-    }
 
     /// <summary>
     /// Takes the records for some processes out, for another peer. Barriers are dropped, because they belong to a link.
@@ -194,15 +198,16 @@ internal sealed class OverflowQueue(
         }
     }
 
-    /// <summary>Creates the objects of the waiting messages again, because Akka's own remoting serializes them itself.</summary>
-    public void RestoreObjects()
+    /// <summary>How a record travels. A flow only leads to its own process.</summary>
+    public ProcessWay WayOf(in OutboundWireRecord record) =>
+        peer.Process is null ? Processes.WayOf(record.Process) : ProcessWay.Address;
+
+    /// <summary>Takes records from the beginning of a lane, which will return there.</summary>
+    public List<Waiting<OutboundWireRecord>> Lend(int lane, Func<Waiting<OutboundWireRecord>, bool> includes, int maximum)
     {
-        // Records that are being prepared must return to their lanes first. Nothing is sent until then.
-        if (!_hasStored || HasPause)
-            return;
-        _hasStored = false;
-        for (var lane = 0; lane < local.Protocol.LaneCount; lane++)
-            Rework(lane, waiting => limits.Restore(waiting.Message));
+        var records = RemoveFirst(lane, includes, maximum);
+        SystemMessages -= records.Count(waiting => waiting.Message.IsSystemMessage);
+        return records;
     }
 
     /// <summary>Refuses all later messages, and gives up those that are being prepared. The caller gives up the others.</summary>
@@ -210,8 +215,7 @@ internal sealed class OverflowQueue(
     {
         _refusal = why;
         Collect(now, closes: true);
-        while (_prepared.TryDequeue(out var late))
-            late.Records.ContinueWith(records => limits.GiveUp([.. records.Result], why), TaskScheduler.Default);
+        Writer.GiveUp(why);
     }
 
     protected override void Wake() => peer.Wake();
@@ -222,7 +226,8 @@ internal sealed class OverflowQueue(
     {
         var message = waiting.Message;
         _newest = Math.Max(_newest, waiting.Since);
-        _hasStored |= message.Message is StoredMessage;
+        if (waiting.Lane == LaneChoice.AllLanes)
+            _selections ??= new(this, peer, local.Protocol.LaneCount);
         if (Watches is not null)
             Watches.OnMessage(message.Message);
         else
@@ -241,6 +246,8 @@ internal sealed class OverflowQueue(
     protected override bool TryQueue(in Waiting<OutboundWireRecord> waiting)
     {
         var (record, known) = (waiting.Message, peer.Snapshot);
+        if (known.IsInDoubt || _selections?.Holds(waiting) == true)
+            return false;
         if (WayOf(record) is not ProcessWay.Address and var way)
             return way == ProcessWay.Nowhere && Drop(waiting, Rejection.OtherProcess);
         if (IsAbandoned(waiting))
@@ -254,22 +261,8 @@ internal sealed class OverflowQueue(
         {
             return isAdmitted == false && Drop(waiting, Rejection.AskerEnded);
         }
-        var isLimited = known.IsPortClosed && waiting.Lane != LaneIds.Control;
-        if (isLimited && known.Link!.Connection.AllQueuedBytes >= local.Limits.ForClosedPorts)
+        if (record.AsObject is not null)
             return false;
-        try
-        {
-            if (record.Choice is { } choice)
-            {
-                if (known.Reader is not { } reader || choice.For(reader) is not { } chosen)
-                    return false;
-                record = record.With(chosen);
-            }
-        }
-        catch (Exception e)
-        {
-            return Drop(waiting, Rejection.NotSerializable(e));
-        }
         switch (WireRecordWriter.Send(record, waiting.Lane, known))
         {
             case SendResult.Accepted:
@@ -287,53 +280,26 @@ internal sealed class OverflowQueue(
         }
     }
 
-    protected override void SendOverAkkaRemote(in Waiting<OutboundWireRecord> waiting)
+    protected override bool TrySendOverAkkaRemote(in Waiting<OutboundWireRecord> waiting)
     {
         var record = waiting.Message;
         if (WayOf(record) != ProcessWay.Address)
-        {
-            Drop(waiting, Rejection.OtherProcess);
-            return;
-        }
+            return Drop(waiting, Rejection.OtherProcess);
         if (IsAbandoned(waiting))
-        {
-            Drop(waiting, Rejection.AskEnded);
-            return;
-        }
-        if (record.Asker is { } asker
-            && !peer.NoProcessTimes.AdmitsOverAkkaRemote(asker, waiting.Since, local.Timeouts.Gate))
-        {
-            Drop(waiting, Rejection.AskerEnded);
-            return;
-        }
+            return Drop(waiting, Rejection.AskEnded);
+        if (record.Asker is { } asker && !peer.NoProcessTimes.AdmitsOverAkkaRemote(asker, waiting.Since, local.Timeouts.Gate))
+            return Drop(waiting, Rejection.AskerEnded);
+        if (record.Message is StoredMessage)
+            return false;
         if (record.HasMessage && !akka.TrySend(record.Message, record.Sender, record.Recipient))
-        {
-            Drop(waiting, Rejection.ShuttingDown);
-            return;
-        }
+            return Drop(waiting, Rejection.ShuttingDown);
+        if (record.AsObject is { Statistics: { } statistics, Sequence: var sequence })
+            statistics.OnSerialized(new(record.Message, record.Sender, record.Recipient, sequence), size: 0);
 
         // Other parts of its checkpoint may still travel over this transport.
         OnLeft(record, isSent: false);
         limits.Release(record);
-    }
-
-    /// <summary>
-    /// Serializes the messages of each lane again whose first one is for a process that another one has replaced.
-    /// </summary>
-    public void RenewOutdated(Func<OutboundWireRecord, OutboundWireRecord> encodeAgain)
-    {
-        if (peer.Snapshot.Reader is not { } current)
-            return;
-        foreach (var lane in Firsts.Where(IsOutdated).Select(first => first.Lane).ToArray())
-            Rework(lane, waiting => IsOutdated(waiting) ? Renew(waiting.Message) : waiting.Message);
-
-        OutboundWireRecord Renew(in OutboundWireRecord record)
-        {
-            var whole = limits.Restore(record);
-            return whole.Payload is null ? whole : encodeAgain(whole);
-        }
-
-        bool IsOutdated(Waiting<OutboundWireRecord> waiting) => waiting.Message.Reader is { } reader && reader.Uid != current.Uid;
+        return true;
     }
 
     // A part of a checkpoint stays, because the same process may answer again.
@@ -358,31 +324,6 @@ internal sealed class OverflowQueue(
                 limits.Release(record);
         }
     }
-
-    /// <summary>Lets another thread replace each record of a lane. Later ones wait behind them.</summary>
-    private void Rework(int lane, Func<Waiting<OutboundWireRecord>, OutboundWireRecord> replace) => KeepBacklog(lane, () =>
-    {
-        var records = Remove(waiting => waiting.Lane == lane);
-        SystemMessages -= records.Count(waiting => waiting.Message.IsSystemMessage);
-        if (records.Count > 0)
-            Prepare(lane, Replaced());
-
-        // One after the other, so that the memory never holds all of them twice.
-        IEnumerable<Waiting<OutboundWireRecord>> Replaced()
-        {
-            for (var i = 0; i < records.Count; i++)
-            {
-                var waiting = records[i];
-                records[i] = default;
-                limits.Release(waiting.Message);
-                yield return waiting with { Message = replace(waiting) };
-            }
-        }
-    });
-
-    // A flow only leads to its own process.
-    private ProcessWay WayOf(in OutboundWireRecord record) =>
-        peer.Process is null ? Processes.WayOf(record.Process) : ProcessWay.Address;
 
     /// <summary>A message that can never be sent must not block its lane.</summary>
     private bool Drop(in Waiting<OutboundWireRecord> waiting, Rejection why)

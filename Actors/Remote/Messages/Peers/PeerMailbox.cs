@@ -4,9 +4,8 @@ using Akka.Dispatch.SysMsg;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// The messages for one node that wait as objects: for a thread, for a serializer of the application, or for room in their lane.
-/// Each shard, region, caller and other recipient has a queue while it has messages. Like an actor's mailbox, it has no limit
-/// of its own. Thread-safe.
+/// The messages for one node that wait for a thread, or for a serializer of the application. Each shard, region, caller and other
+/// recipient has a queue while it has messages. Like an actor's mailbox, it has no limit. Thread-safe.
 /// </summary>
 /// <remarks>It only asks for another writer when the last one that it has asked for has called <see cref="TakeNext"/>.</remarks>
 internal sealed class PeerMailbox
@@ -21,6 +20,7 @@ internal sealed class PeerMailbox
     private readonly Stack<MailboxQueue> _spare = new();
     private int _spareRoom;
     private long _order;
+    private int _holding;
     private bool _isScheduled;
     private IRunnable? _writer;
     private volatile int _count;
@@ -35,27 +35,12 @@ internal sealed class PeerMailbox
     /// <summary>Drains it. This class only stores it.</summary>
     public IRunnable? Writer => _writer;
 
-    /// <inheritdoc cref="ReadyQueues.IsFull"/>
-    public Func<int, bool>? IsFull { get => _ready.IsFull; set => _ready.IsFull = value; }
-
     /// <summary>Returns the first writer that a thread has offered.</summary>
     public IRunnable KeepWriter(IRunnable writer) => Interlocked.CompareExchange(ref _writer, writer, null) ?? writer;
 
     /// <summary>False if a message certainly follows none in here. It takes no lock.</summary>
     public bool MayPrecede(in Outgoing message) =>
         _others > 0 || (_ofRegions > 0 && (message.Sequence.Region is not null || message.Message is DeathWatchNotification));
-
-    /// <summary>Whether messages of a lane wait.</summary>
-    /// <param name="lane">The lane.</param>
-    /// <param name="hasStalled">Whether they have had to wait for room.</param>
-    public bool HasMessages(int lane, out bool hasStalled)
-    {
-        lock (_lock)
-        {
-            hasStalled = _ready.LaneOf(lane).HasStalled;
-            return _ready.LaneOf(lane).Messages > 0;
-        }
-    }
 
     /// <param name="message">The message.</param>
     /// <param name="mustWait">Whether it also waits if it follows no other message.</param>
@@ -68,14 +53,18 @@ internal sealed class PeerMailbox
         needsWriter = false;
         lock (_lock)
         {
-            var numbered = message with { Order = ++_order };
+            // A selection with a pattern may be for any actor. While it waits, and those behind it, all keep their order.
+            var isHeld = _holding > 0 && message.Lane != LaneIds.Control && message.Sequence.Region is null;
+            var numbered = message with { Order = ++_order, HoldsOthers = isHeld || message.Lane == LaneChoice.AllLanes };
+            if (numbered.HoldsOthers)
+                followed ??= new(Region: null, HasOthers: true);
             if (followed is { } many && FollowersOf(many) is { } followers)
                 followers.Add(numbered);
             else if (mustWait || _queues.ContainsKey(key) || (_ready.HasDeployments && message.Lane != LaneIds.Control))
                 Enqueue(key, numbered);
             else
                 return false;
-            AddToCounts(message, 1);
+            AddToCounts(numbered, 1);
             foreach (var others in _followers)
                 others.OnAdded(others.Followed.Include(message.Sequence) ? 1 : 0);
             needsWriter = NeedsWriter();
@@ -100,13 +89,6 @@ internal sealed class PeerMailbox
             message = queue?.Peek() ?? default;
             return NeedsWriter();
         }
-    }
-
-    /// <summary>A lane may have room again. Returns whether the caller must schedule the writer.</summary>
-    public bool Resume()
-    {
-        lock (_lock)
-            return NeedsWriter();
     }
 
     /// <summary>Takes out the messages that no thread has begun to write, in the order of sending.</summary>
@@ -211,9 +193,7 @@ internal sealed class PeerMailbox
         else
             _others += change;
         _count += change;
-        var lane = _ready.LaneOf(message.Lane);
-        lane.Messages += change;
-        lane.HasStalled &= lane.Messages > 0;
+        _holding += message.HoldsOthers ? change : 0;
     }
 
     // One request at a time. Each writer makes the next one before it calls a serializer.

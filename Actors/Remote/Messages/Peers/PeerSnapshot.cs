@@ -27,6 +27,9 @@ internal sealed record PeerSnapshot
     /// <summary>Whether it has stopped answering although messages wait for it.</summary>
     public bool IsSilent { get; init; }
 
+    /// <summary>Whether another process may have replaced it. What leaves now might be lost, so messages wait.</summary>
+    public bool IsInDoubt { get; init; }
+
     /// <summary>Whether nothing listens at its address. Few messages may wait for it then.</summary>
     public bool IsPortClosed { get; init; }
 

@@ -1,6 +1,5 @@
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
-using ActorUdp.Protocol.Wire;
 
 namespace ActorUdp.Remote.Messages;
 
@@ -51,7 +50,7 @@ internal sealed class RemotePeer : KnownPeer
     /// <summary>Whether messages wait in the mailbox.</summary>
     public bool HasUnserialized => Turn.Mailbox.Count > 0;
 
-    /// <summary>The <see cref="OutboundWireRecord.Reader"/> of records that no process may get as they are.</summary>
+    /// <summary>The <see cref="OutboundWireRecord.Reader"/> of records that are only serialized to find their size.</summary>
     public Incarnation NoProcess => field ??= new(this, uid: 0, features: default);
 
     public ReportedFacts Reported => Owner.Checked(_reported);
@@ -143,19 +142,6 @@ internal sealed class RemotePeer : KnownPeer
         Owner = link.Owner;
         OverflowQueue.Owner = link.Owner;
         Snapshot = Snapshot with { Link = link };
-    }
-
-    /// <summary>
-    /// Whether the next message of a lane must stay an object. It then follows when the lane's records have left.
-    /// </summary>
-    public bool IsBackedUp(int lane) =>
-        lane != LaneIds.Control && OverflowQueue.CountOf(lane) > 0 && OverflowQueue.Limits.KeepsObjects;
-
-    /// <summary>Called at the end of the sender's turn.</summary>
-    public void ResumeObjects()
-    {
-        if (OverflowQueue.Limits.Objects.AreKept)
-            OverflowQueue.Limits.EndTurn(HasWaiting, HasUnserialized);
     }
 
     /// <summary>

@@ -19,7 +19,8 @@ internal sealed class RemotePeers(LocalNode local, DepartedNodes departed, DeadL
     public SerializerTurns Turns { get; } = new();
 
     /// <summary>How many messages wait for a serializer.</summary>
-    public long Unserialized => Turns.All().Sum(turn => (long)turn.Mailbox.Count);
+    public long Unserialized => Turns.All().Sum(turn => (long)turn.Mailbox.Count)
+        + this.Sum(peer => (long)peer.OverflowQueue.Limits.Objects);
 
     public RemotePeer? Find(Address address) => _peers.GetValueOrDefault(address);
 

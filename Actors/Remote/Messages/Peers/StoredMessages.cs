@@ -14,12 +14,18 @@ internal sealed class StoredMessages(LocalNode local, SerializerTurn turn)
     /// <summary>Returns a record without the object, unless that needs no memory of its own, or has no bytes yet.</summary>
     public static OutboundWireRecord Store(in OutboundWireRecord record)
     {
-        if (record is not { Kind: WireRecordKind.Message, IsSystem: false, Type: not null })
+        if (record is not { Kind: WireRecordKind.Message, IsSystem: false, AsObject: null })
             return record;
         if (ReferenceEquals(record.Message, record.Payload) || record.Message is StoredMessage)
             return record;
         var isSelection = record.Message is ActorSelectionMessage;
-        return record with { Message = isSelection ? new(record.HomeOf(lane: 0), record.Asker) : StoredMessage.Ordinary };
+        return record with
+        {
+            Message = isSelection ? new(record.HomeOf(lane: 0), record.Asker) : StoredMessage.Ordinary,
+
+            // Every process reads the default format, and another one would now gain nothing.
+            Reader = record.Reader is { Uid: 0 } ? null : record.Reader,
+        };
     }
 
     /// <summary>Finds the object of a record's message. It may call a serializer of the application.</summary>

@@ -6,9 +6,8 @@ namespace ActorUdp.Remote.Messages;
 
 /// <summary>Applies the rules of the <see cref="SendMemory"/> to the messages that wait for all peers. Thread-safe.</summary>
 /// <remarks>
-/// <b>A full budget costs no message while the heap really has room.</b> The messages then wait as <see cref="WaitingObjects"/>.
-/// An answer may only be late, so that also holds for silent peers. But they leave more of the heap free, and they give way:
-/// one after the other, in the order in which they have become silent. A few messages always stay.
+/// Silent peers give way to the others: one after the other, in the order in which they have become silent. A few messages always
+/// stay, because an answer may only be late.
 /// </remarks>
 internal sealed class WaitingMemory(LocalNode local)
 {
@@ -18,15 +17,18 @@ internal sealed class WaitingMemory(LocalNode local)
     // Up to this part of the budget, a backlog is too small to matter.
     private const int SmallPart = 256;
 
+    // The limited objects may take this part of the budget, in addition to it.
+    private const int PartForObjects = 4;
+
     private readonly Lock _lock = new();
 
-    // Replaced under the lock. Each has the order in which its peers were added.
+    // Replaced under the lock. It has the order in which its peers were added.
     private volatile WaitingMessages[] _silent = [];
-    private volatile WaitingMessages[] _withObjects = [];
     private long _givenUp;
 
-    // The largest message since nothing waited. Written under the lock.
-    private long _largest;
+    // The limited objects, and what the process had allocated when the first of them began to wait.
+    private int _objects;
+    private long _allocatedBefore;
 
     public SendMemory Budget => field ??= local.Services.Memory.Sending;
 
@@ -38,56 +40,31 @@ internal sealed class WaitingMemory(LocalNode local)
     {
         get
         {
-            if (IsCrowded)
-                return Budget.Limit;
             var givenUp = Volatile.Read(ref _givenUp);
-            if (Budget.HasRoomFor(-givenUp) || (Budget.Lent == 0 && ForAll.IsBelow(Room)))
-                return 0;
-            return Math.Max(0, Budget.InReserve - givenUp);
+            return Budget.HasRoomFor(-givenUp) ? 0 : Math.Max(0, Budget.InReserve - givenUp);
         }
     }
 
-    /// <summary>Whether objects fill the heap, and a peer that answers needs it. Silent ones then keep nothing.</summary>
-    public bool IsCrowded
+    /// <summary>
+    /// Whether another object may wait for a peer that confirms nothing. The size of objects isn't known, and they may share
+    /// their parts. But together, they have added no more to the heap than all that was allocated since the first of them.
+    /// </summary>
+    public bool HasRoomForObject
     {
         get
         {
-            if (_withObjects is [])
-                return false;
-            var isNeeded = Budget.Lent > 0 || Array.Exists(_withObjects, static peer => peer.TakesMessages);
-            return isNeeded && !ForAll.IsBelow(Room);
+            lock (_lock)
+                return _objects == 0 || Allocated - _allocatedBefore < Budget.Limit / PartForObjects;
         }
     }
 
-    // As much as the whole budget, but with the application's objects.
-    private HeapLevel ForAll => field ??= new(local.Services.Environment, part: 5 / 8.0);
-
-    // The rest is for what arrives, and for the collector's work.
-    private HeapLevel ForAnswering => field ??= new(local.Services.Environment, part: 3 / 4.0);
-
-    // The application needs the memory for its next large messages, and so does a large one that arrives.
-    private long Room => Math.Max(2 * Volatile.Read(ref _largest), Budget.Lent);
+    // A simulation must not depend on the rest of its process.
+    private long Allocated => local.Network.IsSimulated ? 0 : local.Services.Environment.Allocated();
 
     public bool IsSmall(long backlog) => backlog <= Budget.Limit / SmallPart;
 
     /// <summary>Whether a silent peer is the next one that gives way.</summary>
-    public bool IsNextToGiveWay(WaitingMessages peer) => Array.Find(_silent, static silent => silent.HasMuch) == peer;
-
-    /// <summary>Whether the heap has room for another message beyond the budget.</summary>
-    /// <param name="peer">Its peer.</param>
-    /// <param name="size">Its bytes, which are on the heap already; 0 for an object.</param>
-    public bool HasHeapFor(WaitingMessages peer, long size)
-    {
-        if (ForAll.IsBelow(Room))
-            return true;
-        if (!peer.TakesMessages)
-            return false;
-        WakeSilent();
-
-        // A single message only stays until it is sent.
-        var isSingle = IsSmall(peer.AllBytes);
-        return ForAnswering.IsBelow(Room) || (isSingle && ForAnswering.IsBelowWithout(size));
-    }
+    public bool IsNextToGiveWay(WaitingMessages peer) => Array.Find(_silent, silent => !IsSmall(silent.Bytes)) == peer;
 
     /// <summary>Whether memory is missing, and giving up so many bytes would help.</summary>
     public bool IsMuchOfMissing(long bytes) => Missing > 0 && bytes >= Missing / WorthwhilePart;
@@ -100,9 +77,7 @@ internal sealed class WaitingMemory(LocalNode local)
         lock (_lock)
         {
             var size = record.Size - (Budget.Shared.Contains(record.Payload) ? record.Payload.Length : 0);
-            if (size <= Budget.Limit)
-                Volatile.Write(ref _largest, Budget.Waiting == 0 ? size : Math.Max(_largest, size));
-            if (!isForced && !TryAdmit(size, peer))
+            if (!isForced && !Admits(size, peer))
                 return RefusalOf(size);
             Budget.Shared.Add(record.Payload);
             Budget.AddWaiting(record.Size);
@@ -118,6 +93,17 @@ internal sealed class WaitingMemory(LocalNode local)
         Budget.AddWaiting(-record.Size);
     }
 
+    /// <summary>Counts the objects that <see cref="HasRoomForObject"/> limits.</summary>
+    public void AddObjects(int count)
+    {
+        lock (_lock)
+        {
+            if (_objects == 0)
+                _allocatedBefore = Allocated;
+            _objects += count;
+        }
+    }
+
     public void SetSilent(WaitingMessages peer, bool isSilent)
     {
         lock (_lock)
@@ -127,54 +113,23 @@ internal sealed class WaitingMemory(LocalNode local)
         }
     }
 
-    /// <summary>No message waits for a peer any more.</summary>
-    public void OnDrained(WaitingMessages peer)
-    {
-        lock (_lock)
-        {
-            _withObjects = [.. _withObjects.Where(other => other != peer)];
-            peer.Objects.End();
-        }
-    }
-
-    /// <summary>A silent peer has given way, and its dead letters are published.</summary>
-    public void OnGivenWay()
-    {
-        ForAll.OnReleased();
-        ForAnswering.OnReleased();
-        WakeSilent();
-    }
-
     /// <summary>Counts messages from when they are given up until their dead letters are published.</summary>
     public void AddGivenUp(long bytes) => Interlocked.Add(ref _givenUp, bytes);
 
-    private void WakeSilent() => Array.ForEach(_silent, static silent => silent.Wake());
+    /// <summary>Lets the silent peers check whether they must give way.</summary>
+    public void WakeSilent() => Array.ForEach(_silent, static silent => silent.Wake());
 
     private bool HasRoomForFew(long size, WaitingMessages peer)
     {
         // Large messages take no room from short ones, which always get as much as a lane.
         var backlog = size + (size <= ByteLog.LeastCapacity ? peer.ShortBytes : peer.Bytes);
-        if (backlog <= ByteLog.LeastCapacity)
-            return true;
-        return IsSmall(backlog) && (Budget.IsWithinMargin(size - Budget.Lent) || ForAnswering.IsBelow());
+        return backlog <= ByteLog.LeastCapacity || (IsSmall(backlog) && Budget.IsWithinMargin(size - Budget.Lent));
     }
 
-    private bool TryAdmit(long size, WaitingMessages peer)
+    private bool Admits(long size, WaitingMessages peer)
     {
-        if (peer.MayAnswer && HasRoomForFew(size, peer))
+        if (Budget.Admits(size) || (peer.MayAnswer && HasRoomForFew(size, peer)))
             return true;
-        if (peer.IsSilent && IsCrowded)
-            return false;
-        if (Budget.Admits(size))
-            return true;
-
-        // The bytes of this message exist already. Later ones of its lane stay objects.
-        if (size <= Budget.Limit && peer.MayHaveObjects && HasHeapFor(peer, size))
-        {
-            if (peer.Objects.TryBegin())
-                _withObjects = [.. _withObjects, peer];
-            return true;
-        }
         return !peer.IsSilent && Budget.AdmitsBefore(size, peer.AllBytes, _silent.Sum(static silent => silent.AllBytes));
     }
 

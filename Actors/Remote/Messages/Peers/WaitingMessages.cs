@@ -6,20 +6,32 @@ using ActorUdp.Protocol.Wire;
 namespace ActorUdp.Remote.Messages;
 
 /// <summary>
-/// Limits the memory of the messages for one peer. The limit covers the send queues, too, but only those outside are counted
-/// here. System messages are only counted, by the sender's turn. Thread-safe.
+/// Decides whether a message in a peer's overflow queue is an object or bytes, and limits their memory. Thread-safe.
 /// </summary>
+/// <remarks>
+/// <list type="bullet">
+/// <item><b>For a peer that confirms its backlog</b>, only a small part is bytes. The rest are objects, without a limit.</item>
+/// <item>
+/// <b>For any other peer</b>, messages are bytes within the budget. A limited number are objects: until a first process has
+/// answered, until it has named its formats, and beyond the budget while an answer may only be late.
+/// </item>
+/// </list>
+/// The limits cover the send queues, too, but only what is outside is counted here. The sender's turn counts system messages.
+/// </remarks>
 internal sealed class WaitingMessages(
     LocalNode local, KnownPeer peer, WaitingMemory memory, StoredMessages stored, DeadLetterLog deadLetters)
 {
     // The size of an object isn't known. So records only keep theirs while less than this part of each limit is in use.
     private const int PartWithObjects = 64;
 
+    private static readonly WaitingObject _unlimited = new();
+    private static readonly WaitingObject _limited = new() { IsLimited = true };
+
     private long _bytes;
     private long _shortBytes;
     private int _unpublished;
     private volatile bool _isSilent;
-    private volatile bool _hasObjects;
+    private int _objects;
     private volatile bool _confirmsBacklog;
 
     // What the peer had confirmed when its backlog began.
@@ -50,25 +62,19 @@ internal sealed class WaitingMessages(
         }
     }
 
-    public WaitingObjects Objects { get; } = new();
+    /// <summary>How many messages are objects.</summary>
+    public int Objects => Volatile.Read(ref _objects);
 
-    /// <summary>
-    /// Whether the peer is connected, no answer is overdue, and it has begun to confirm its backlog, if it has one.
-    /// </summary>
-    public bool TakesMessages => !IsSilent && peer.Snapshot.Answers && (_confirmsBacklog || memory.IsSmall(AllBytes));
+    /// <summary>Whether waiting objects may be serialized although earlier bytes still wait.</summary>
+    public bool HasRoomForBytes => memory.Budget.Admits(0);
+
+    /// <summary>Whether the send queues have little left to send.</summary>
+    public bool IsNearlyDrained => memory.IsSmall(AllBytes - Bytes);
 
     /// <summary>Whether the peer isn't known to be unreachable. Its answer may be overdue.</summary>
     public bool MayAnswer => peer.Snapshot is { IsPortClosed: false } known && (known.Answers || known.IsFirstDial);
 
-    /// <summary>A limit that the user has set counts all that waits, so it allows no objects.</summary>
-    public bool MayHaveObjects => MayAnswer && !HasOwnLimit && !peer.Snapshot.UsesAkkaRemote;
-
-    /// <summary>Whether the objects that wait may stay. Otherwise, each one must fit into the budget.</summary>
-    public bool KeepsObjects =>
-        Objects.AreKept && MayHaveObjects && !(IsSilent && memory.IsCrowded && memory.IsNextToGiveWay(this));
-
-    /// <summary>Whether giving up what waits outside the send queues would help other peers.</summary>
-    public bool HasMuch => !memory.IsSmall(Bytes) || _hasObjects;
+    private bool ConfirmsBacklog => _confirmsBacklog && !IsSilent && peer.Snapshot.Answers;
 
     // Otherwise, the node's limit is stricter, and knows which messages share an array.
     private bool HasOwnLimit => Limit < memory.Budget.Limit;
@@ -110,6 +116,7 @@ internal sealed class WaitingMessages(
     /// <returns>Why it can't wait; null if it can.</returns>
     public Rejection? TryReserve(in OutboundWireRecord record, bool isForced)
     {
+        CountObject(record, 1);
         if (!Counts(record))
             return null;
         var size = record.Size;
@@ -124,10 +131,25 @@ internal sealed class WaitingMessages(
         return null;
     }
 
-    /// <summary>Returns why one more object can't wait behind the others; null if it can.</summary>
-    public Rejection? RefusalOfObject() => peer.Snapshot.UsesAkkaRemote || memory.HasHeapFor(this, size: 0)
-        ? null
-        : new(UnsentReason.QueueFull, "too many messages already wait for this node, and this process's memory is nearly full");
+    /// <summary>Returns null if the next message must be serialized now.</summary>
+    /// <param name="isBackedUp">Whether messages wait before the send queue of its lane.</param>
+    public WaitingObject? TryKeepObject(bool isBackedUp)
+    {
+        var known = peer.Snapshot;
+        if (known.UsesAkkaRemote)
+            return _unlimited;
+        if (ConfirmsBacklog)
+            return isBackedUp && !memory.IsSmall(Bytes) && !HasOwnLimit ? _unlimited : null;
+        if (known.Incarnation is null && !known.IsPortClosed && !HasOwnLimit)
+            return memory.HasRoomForObject ? _limited : null;
+        return isBackedUp && Objects > 0 ? TryExceedBudget() : null;
+    }
+
+    /// <summary>Returns null if a message whose bytes don't fit into the budget can't wait as an object either.</summary>
+    public WaitingObject? TryExceedBudget() => HasOwnLimit || !MayAnswer ? null : TryAddObject();
+
+    /// <summary>Returns null if a message can't wait as an object until its format is known.</summary>
+    public WaitingObject? TryAwaitFormat() => IsSilent || !MayAnswer ? null : TryAddObject();
 
     /// <summary>
     /// Called in each turn of the sender. A peer that has stopped needs a while to become silent, but confirms nothing.
@@ -140,22 +162,10 @@ internal sealed class WaitingMessages(
         _confirmsBacklog = confirmed != _confirmedBefore;
     }
 
-    /// <summary>The sender's turn has moved what it could.</summary>
-    /// <param name="hasRecords">Whether the overflow queue still has messages.</param>
-    /// <param name="hasObjects">Whether messages wait that aren't serialized yet.</param>
-    public void EndTurn(bool hasRecords, bool hasObjects)
-    {
-        if (!Objects.AreKept)
-            return;
-        _hasObjects = hasObjects;
-        if (!hasRecords && !hasObjects)
-            memory.OnDrained(this);
-        Objects.Resume();
-    }
-
     /// <summary>A record no longer waits.</summary>
     public void Release(in OutboundWireRecord record)
     {
+        CountObject(record, -1);
         if (!Counts(record))
             return;
         Count(record.Size, sign: -1);
@@ -181,7 +191,7 @@ internal sealed class WaitingMessages(
             return record with { Message = message };
         local.Counters.Count(UnsentReason.NotSerializable);
         Publish(message, record, Rejection.NotSerializable(failure));
-        return new() { Kind = WireRecordKind.Message };
+        return new() { Kind = record.Kind, Checkpoint = record.Checkpoint };
     }
 
     /// <summary>
@@ -211,7 +221,7 @@ internal sealed class WaitingMessages(
             }
 
             if (IsSilent)
-                memory.OnGivenWay();
+                memory.WakeSilent();
 
             // The peer may be forgotten now.
             if (Interlocked.Decrement(ref _unpublished) == 0)
@@ -224,9 +234,25 @@ internal sealed class WaitingMessages(
 
     // Each message has at most one marker or latch for each lane.
     private static bool Counts(in OutboundWireRecord record) =>
-        record is { HasMessage: true, IsSystem: false, Payload: not null };
+        record is { HasMessage: true, IsSystem: false, AsObject: null, Payload: not null };
 
     private static long CountedSize(in OutboundWireRecord record) => Counts(record) ? record.Size : 0;
+
+    private WaitingObject? TryAddObject()
+    {
+        if (ConfirmsBacklog)
+            return _unlimited;
+        return memory.HasRoomForObject ? _limited : null;
+    }
+
+    private void CountObject(in OutboundWireRecord record, int count)
+    {
+        if (record.AsObject is not { } waiting)
+            return;
+        Interlocked.Add(ref _objects, count);
+        if (waiting.IsLimited)
+            memory.AddObjects(count);
+    }
 
     private void Count(long size, int sign)
     {

@@ -26,15 +26,16 @@ internal sealed class WaitingProcesses
     /// <param name="since">When it began to wait.</param>
     public void Add(PeerProcess? process, int lane, long since)
     {
+        var lanes = lane == LaneChoice.AllLanes ? ulong.MaxValue : 1UL << lane;
         if (process is null)
         {
-            _addressLanes |= 1UL << lane;
+            _addressLanes |= lanes;
         }
         else
         {
             _processes[process] = _processes.TryGetValue(process, out var known)
-                ? (known.Since, known.Lanes | (1UL << lane))
-                : (since, 1UL << lane);
+                ? (known.Since, known.Lanes | lanes)
+                : (since, lanes);
         }
     }
 

@@ -21,19 +21,24 @@ internal sealed class Delivery(
     private readonly bool _checksMessages =
         refs.Local.Provider.RemoteSettings is { UntrustedMode: true } or { LogReceive: true } || testLinks is not null;
 
-    /// <summary>Delivers a message whose payload has an array of its own, or that concerns a checkpoint.</summary>
-    public void FromArray(
-        WireRecordKind kind, ulong checkpoint, InboundPart recipient, InboundPart? sender, InboundPart type, byte[] payload,
-        MessageTrace? trace, bool isInTurn = false)
+    /// <summary>Delivers any message, and deserializes it if no thread has. If it needs the turn, the lane has that.</summary>
+    public void FromPending(PendingMessage pending)
     {
+        var (recipient, sender, type, payload) = pending;
         try
         {
-            var message = isInTurn ? DeserializeInTurn(type, payload) : Deserialize(type, payload);
+            if (!pending.IsDeserialized)
+                Deserialize(pending);
+            if (pending.Failure is { } failure)
+            {
+                DropFailed(failure, recipient, type, payload);
+                return;
+            }
             var from = sender?.Actor(refs, _temporary) ?? _local.System.DeadLetters;
-            if (kind == WireRecordKind.MessageAfterMarker && payload.Length <= MaximumHeldForMarker)
-                HoldForMarker(checkpoint, recipient.Actor(refs, _temporary), recipient, message, from);
+            if (pending.Kind == WireRecordKind.MessageAfterMarker && payload.Count <= MaximumHeldForMarker)
+                HoldForMarker(pending.Checkpoint, recipient.Actor(refs, _temporary), recipient, pending.Message!, from);
             else
-                Dispatch(recipient, type, message, from, payload.Length, trace);
+                Dispatch(recipient, type, pending.Message!, from, payload.Count, pending.Trace);
         }
         catch (Exception e)
         {
@@ -41,15 +46,11 @@ internal sealed class Delivery(
         }
         finally
         {
-            if (kind == WireRecordKind.MessageForLatch)
-                peer.Open(checkpoint);
+            pending.Release();
+            if (pending.Kind == WireRecordKind.MessageForLatch)
+                peer.Open(pending.Checkpoint);
         }
     }
-
-    /// <summary>Delivers a message for which the lane has its node's turn.</summary>
-    public void InTurn(PendingMessage message) => FromArray(
-        message.Kind, message.Checkpoint, message.Recipient, message.Sender, message.Type, message.Payload.Array!, message.Trace,
-        isInTurn: true);
 
     /// <summary>Delivers an ordinary message from the lane's buffer.</summary>
     public void FromBuffer(InboundPart recipient, InboundPart? sender, InboundPart type, ReadOnlySpan<byte> payload)
@@ -64,25 +65,6 @@ internal sealed class Delivery(
         catch (Exception e)
         {
             DropFailed(e, recipient, type, payload);
-        }
-    }
-
-    /// <summary>Delivers an ordinary message that is deserialized, or reports why it isn't.</summary>
-    public void FromReadAhead(PendingMessage message)
-    {
-        try
-        {
-            if (message.Failure is { } failure)
-            {
-                DropFailed(failure, message.Recipient, message.Type, message.Payload);
-                return;
-            }
-            var from = message.Sender?.Actor(refs, _temporary) ?? _local.System.DeadLetters;
-            Dispatch(message.Recipient, message.Type, message.Message!, from, message.Payload.Count, message.Trace);
-        }
-        catch (Exception e)
-        {
-            DropFailed(e, message.Recipient, message.Type, message.Payload);
         }
     }
 
@@ -107,10 +89,15 @@ internal sealed class Delivery(
     // A method of its own, so that other messages allocate no closure.
     private object ReadDeep(InboundPart type, byte[] payload) => DeepStack.Run(() => Read(type, payload))!;
 
-    private object DeserializeInTurn(InboundPart type, byte[] payload)
+    private void Deserialize(PendingMessage pending)
     {
+        if (!pending.NeedsTurn)
+        {
+            pending.Deserialize(this);
+            return;
+        }
         lock (peer.Turn.Reading)
-            return Deserialize(type, payload);
+            pending.Deserialize(this);
     }
 
     private void HoldForMarker(ulong marker, IInternalActorRef recipient, InboundPart named, object message, IActorRef sender) =>

@@ -13,6 +13,7 @@ namespace ActorUdp.Remote.Messages;
 /// </summary>
 internal sealed class InboundLane : IRunnable
 {
+    private readonly LocalNode _local;
     private readonly InboundPeer _peer;
     private readonly bool _isControl;
     private readonly Delivery _delivery;
@@ -42,17 +43,17 @@ internal sealed class InboundLane : IRunnable
     public InboundLane(
         InboundPeer peer, bool isControl, RemoteRefs refs, LaneQueue queue, HeaderReader headers, Delivery delivery)
     {
-        var local = refs.Local;
+        _local = refs.Local;
         _peer = peer;
         _isControl = isControl;
         Queue = queue;
         Headers = headers;
         _delivery = delivery;
-        _executor = isControl ? local.Control : local.Messages;
+        _executor = isControl ? _local.Control : _local.Messages;
         _serializers = refs.Serializers;
         _turn = new LaneTurn(peer.Turn.Lanes, Schedule, isControl);
         _scheduleForRecords = ScheduleForRecords;
-        _ahead = new ReadAhead(peer, this, _turn, delivery, _executor, local.Network.IsSimulated);
+        _ahead = new ReadAhead(peer, this, _turn, delivery, _executor, _local);
     }
 
     /// <summary>What a lane waits for. Whoever ends the wait schedules the lane again.</summary>
@@ -219,7 +220,7 @@ internal sealed class InboundLane : IRunnable
 
     private Stop ProcessSome()
     {
-        var started = Environment.TickCount64;
+        var end = _local.EndOfTurn();
         do
         {
             var stop = !_current.IsEmpty || Queue.TryTake(out _current) ? ProcessBatch()
@@ -233,7 +234,7 @@ internal sealed class InboundLane : IRunnable
             if (_ahead.IsEmpty)
                 return Stop.Records;
         }
-        while (Environment.TickCount64 - started < DeliveryExecutor.MaximumTurn);
+        while (Environment.TickCount64 < end);
         return Stop.None;
     }
 
@@ -295,16 +296,20 @@ internal sealed class InboundLane : IRunnable
         // Almost all records are ordinary messages whose header only has known numbers.
         if (payload.Array is null && Headers.ReadKnown(bytes, out var parts) is > 0 and var header)
         {
-            PassOnFromBuffer(parts, bytes[header..]);
+            PassOn(parts, bytes[header..]);
             return Stop.None;
         }
         var record = InboundWireRecord.Read(bytes);
         if (KeepOrder(record) is { } stop)
             return stop;
-        if (payload.Count < payload.Array?.Length)
-            PassOnRented(record, payload, bytes.Length);
+        _peer.Link.Services.Memory.Receiving.BeforeAllocation();
+        var found = Headers.PartsOf(record);
+        if (found is { } ordinary && record.IsOrdinary && payload.Array is null)
+            PassOn(ordinary, record.Payload);
+        else if (found is { } other && PendingOf(record, other, payload) is { } pending)
+            PassOn(pending);
         else
-            PassOn(record, Headers.PartsOf(record), payload.Array, bytes.Length);
+            _delivery.DropInvalid(bytes.Length);
         return Stop.None;
     }
 
@@ -335,86 +340,55 @@ internal sealed class InboundLane : IRunnable
         }
     }
 
-    /// <summary>Passes on an ordinary message. It is only copied if other threads help to deserialize it.</summary>
-    private void PassOnFromBuffer(in MessageParts parts, ReadOnlySpan<byte> payload)
+    /// <summary>Passes on an ordinary message from the lane's buffer. It is only copied if it must wait.</summary>
+    private void PassOn(in MessageParts parts, ReadOnlySpan<byte> payload)
     {
         if (parts.Type.NeedsTurn(_serializers, _isControl))
-            PassOnInTurn(new(parts.Recipient, parts.Sender, parts.Type, payload.ToArray()) { NeedsTurn = true });
+            PassOn(new(parts.Recipient, parts.Sender, parts.Type, payload.ToArray()) { NeedsTurn = true });
         else if (!_isControl && _ahead.MustAdd(parts.Type))
             _ahead.Add(PendingMessage.Copy(parts, payload));
         else
             _delivery.FromBuffer(parts.Recipient, parts.Sender, parts.Type, payload);
     }
 
-    /// <summary>Passes on a message that may reach a serializer of the application.</summary>
-    private void PassOnInTurn(PendingMessage message)
+    /// <summary>Passes on a message whose payload has an array of its own.</summary>
+    private void PassOn(PendingMessage message)
     {
-        if (_ahead.IsEmpty && _turn.TryTake())
-            _delivery.InTurn(message);
-        else
+        var mustWait = message.NeedsTurn
+            ? !_ahead.IsEmpty || !_turn.TryTake()
+            : message.Kind == WireRecordKind.Message && !_isControl && _ahead.MustAdd(message.Type);
+        if (mustWait)
             _ahead.Add(message);
+        else
+            _delivery.FromPending(message);
     }
 
-    /// <summary>Passes on a message whose payload is in a rented array, and sees to it that the array is returned.</summary>
-    private void PassOnRented(in InboundWireRecord record, ArraySegment<byte> payload, int length)
+    /// <summary>Takes a message that is large, compressed or traced, or that concerns a checkpoint.</summary>
+    /// <param name="record">Its record.</param>
+    /// <param name="parts">Its header.</param>
+    /// <param name="large">Its payload, if that has an array of its own. A longer array is rented.</param>
+    /// <returns>Null if it can't be decompressed.</returns>
+    private PendingMessage? PendingOf(in InboundWireRecord record, in MessageParts parts, ArraySegment<byte> large)
     {
-        var found = Headers.PartsOf(record);
-        if (!record.IsOrdinary || found is not { Type.Reader: { } reader } parts)
+        var isRented = large.Count < large.Array?.Length;
+        if (isRented && record.IsOrdinary && parts.Type.Reader is { } reader)
+            return PendingMessage.Rented(parts, large, reader);
+        var bytes = large.Array is null ? record.Payload : large.AsSpan();
+        var payload = isRented ? null : large.Array;
+        var copied = (large.Array is null ? bytes.Length : 0) + (2 * record.Trace.Length);
+        if (record.Length > 0 && !_peer.TryDecompress(bytes, record.Length, out payload))
+            return null;
+        var message = new PendingMessage(parts.Recipient, parts.Sender, parts.Type, payload ?? Payloads.Copy(bytes))
         {
-            PassOn(record, found, Payloads.Copy(payload), length);
-            ArrayPool<byte>.Shared.Return(payload.Array!);
-            return;
-        }
-        var message = PendingMessage.Rented(parts, payload, reader);
-        if (!_isControl && _ahead.MustAdd(parts.Type))
-        {
-            _ahead.Add(message);
-            return;
-        }
-        message.Deserialize(_delivery);
-        _delivery.FromReadAhead(message);
-        message.Release();
-    }
-
-    /// <summary>
-    /// Passes on any other message: one that is large, compressed or traced, has new numbers, or concerns a checkpoint.
-    /// </summary>
-    private void PassOn(in InboundWireRecord record, MessageParts? parts, byte[]? payload, int length)
-    {
-        _peer.Link.Services.Memory.Receiving.BeforeAllocation();
-        if (parts is not var (recipient, sender, type)
-            || (record.Length > 0 && !_peer.TryDecompress(payload ?? record.Payload, record.Length, out payload)))
-        {
-            _delivery.DropInvalid(length);
-            return;
-        }
-        if (payload is null && record is { Kind: WireRecordKind.Message, Trace: [] })
-        {
-            PassOnFromBuffer(new MessageParts(recipient, sender, type), record.Payload);
-            return;
-        }
-        var copied = (payload is null ? record.Payload.Length : (int)record.Length) + (2 * record.Trace.Length);
-        payload ??= record.Payload.ToArray();
-        var trace = HasTraces ? TraceFormat.Read(record.Trace) : null;
-
-        // A deployment uses the control lane, but has arguments of the application.
-        if (type.NeedsTurn(_serializers, _isControl && record.Kind != WireRecordKind.MessageForLatch))
-        {
-            PassOnInTurn(new(recipient, sender, type, payload)
-            {
-                NeedsTurn = true,
-                Kind = record.Kind,
-                Checkpoint = record.Checkpoint,
-                Trace = trace,
-            });
-        }
-        else if (record.Kind == WireRecordKind.Message && !_isControl && _ahead.MustAdd(type))
-        {
-            _ahead.Add(new PendingMessage(recipient, sender, type, payload) { Copied = copied, Trace = trace });
-        }
-        else
-        {
-            _delivery.FromArray(record.Kind, record.Checkpoint, recipient, sender, type, payload, trace);
-        }
+            // A deployment uses the control lane, but has arguments of the application.
+            NeedsTurn = parts.Type.NeedsTurn(_serializers, _isControl && record.Kind != WireRecordKind.MessageForLatch),
+            Kind = record.Kind,
+            Checkpoint = record.Checkpoint,
+            Trace = HasTraces ? TraceFormat.Read(record.Trace) : null,
+            Copied = copied + (int)record.Length,
+        };
+        if (isRented)
+            ArrayPool<byte>.Shared.Return(large.Array!);
+        return message;
     }
 }

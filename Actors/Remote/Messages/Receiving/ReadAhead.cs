@@ -1,7 +1,6 @@
-using System.Buffers;
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using ActorUdp.Endpoints;
+using ActorUdp.Protocol;
 
 namespace ActorUdp.Remote.Messages;
 
@@ -12,7 +11,7 @@ namespace ActorUdp.Remote.Messages;
 /// for <see cref="Run"/>.
 /// </summary>
 internal sealed class ReadAhead(
-    Origin origin, InboundLane lane, LaneTurn turn, Delivery delivery, ExecutorService executor, bool isSimulated) : IRunnable
+    Origin origin, InboundLane lane, LaneTurn turn, Delivery delivery, ExecutorService executor, LocalNode local) : IRunnable
 {
     private const int MaximumMessages = 256;
 
@@ -22,8 +21,10 @@ internal sealed class ReadAhead(
     // While all cores are busy, helpers come too late. Then the lane requests them less often: for up to four times as much work.
     private const int MaximumLate = 2;
 
-    private static readonly int _maximumHelpers = Environment.ProcessorCount - 1;
+    // A simulation must not depend on the machine. There, a message takes this time for each byte, in nanoseconds.
+    private const long SimulatedTime = 4;
 
+    private readonly int _maximumHelpers = local.Network.IsSimulated ? 1 : Environment.ProcessorCount - 1;
     private readonly Queue<PendingMessage> _messages = new();
     private readonly ConcurrentQueue<PendingMessage> _untaken = new();
     private PendingMessage? _last;
@@ -50,9 +51,7 @@ internal sealed class ReadAhead(
     /// <summary>
     /// Whether a message must be added, and not delivered at once: it is behind others, slow, or to be measured.
     /// </summary>
-    /// <remarks>A simulated network measures nothing, because a run must not depend on the speed of the machine.</remarks>
-    public bool MustAdd(InboundPart type) => _messages.Count > 0
-        || (_maximumHelpers > 0 && !type.IsBytes && type.Cost.IsDue() && !isSimulated);
+    public bool MustAdd(InboundPart type) => _messages.Count > 0 || (_maximumHelpers > 0 && !type.IsBytes && type.Cost.IsDue());
 
     public void Add(PendingMessage message)
     {
@@ -95,10 +94,9 @@ internal sealed class ReadAhead(
         _expected -= next.Expected;
         try
         {
-            if (next.NeedsTurn)
-                delivery.InTurn(next);
-            else
-                DeliverDeserialized(next);
+            if (!next.NeedsTurn && !next.Type.IsBytes)
+                next.Type.Cost.Add(TimeOf(next));
+            delivery.FromPending(next);
         }
         finally
         {
@@ -131,7 +129,7 @@ internal sealed class ReadAhead(
         Volatile.Write(ref _late, _untaken.IsEmpty ? Math.Min(_late + 1, MaximumLate) : 0);
         try
         {
-            var started = Environment.TickCount64;
+            var end = local.EndOfTurn();
             while (!isAwaited && _untaken.TryDequeue(out var message))
             {
                 RequestHelp(message.Expected);
@@ -140,7 +138,7 @@ internal sealed class ReadAhead(
                 // The lane looks at the message again after it has set this field.
                 Interlocked.MemoryBarrier();
                 isAwaited = ReferenceEquals(message, _awaited);
-                if (Environment.TickCount64 - started >= DeliveryExecutor.MaximumTurn)
+                if (Environment.TickCount64 >= end)
                     break;
             }
         }
@@ -168,13 +166,9 @@ internal sealed class ReadAhead(
         return true;
     }
 
-    private void DeliverDeserialized(PendingMessage message)
-    {
-        if (!message.Type.IsBytes)
-            message.Type.Cost.Add(message.Elapsed);
-        delivery.FromReadAhead(message);
-        message.Release();
-    }
+    private long TimeOf(PendingMessage message) => local.Network.IsSimulated
+        ? message.Payload.Count * SimulatedTime * Stopwatch.Frequency / MonotonicNanos.PerSecond
+        : message.Elapsed;
 
     /// <summary>
     /// Requests another thread if there is enough work besides the message that the lane takes next. A thread without work spins
@@ -191,87 +185,5 @@ internal sealed class ReadAhead(
     {
         if (Volatile.Read(ref _helpers) < _maximumHelpers && Interlocked.Exchange(ref _isHelpRequested, 1) == 0)
             executor.Execute(this);
-    }
-}
-
-/// <summary>
-/// A message that a lane has read and not delivered. One thread deserializes it, and the lane's thread does the rest.
-/// </summary>
-internal sealed record PendingMessage(InboundPart Recipient, InboundPart? Sender, InboundPart Type, ArraySegment<byte> Payload)
-{
-    private volatile bool _isDeserialized = Type.IsBytes;
-
-    /// <summary>Reads the payload, whose array is then rented; null: the payload is a whole array of its own.</summary>
-    private IPayloadReader? Reader { get; init; }
-
-    /// <summary>How much memory the payload needs in addition to the lane's buffers.</summary>
-    public int Copied { get; init; }
-
-    /// <summary>Whether only the lane's thread deserializes it, in its node's turn. Its array isn't rented.</summary>
-    public bool NeedsTurn { get; init; }
-
-    /// <summary>Only a message that needs the turn may concern a checkpoint.</summary>
-    public WireRecordKind Kind { get; init; } = WireRecordKind.Message;
-
-    public ulong Checkpoint { get; init; }
-
-    /// <summary>The trace that it continues; null: none.</summary>
-    public MessageTrace? Trace { get; init; }
-
-    /// <summary>How long its deserialization should take, in ticks of <see cref="Stopwatch"/>.</summary>
-    public long Expected { get; } = Type.IsBytes ? 0 : Type.Cost.Expected;
-
-    /// <summary>The buffers to release when it is delivered, in bytes.</summary>
-    public long Buffers { get; set; }
-
-    /// <summary>Whether the following properties have their values.</summary>
-    public bool IsDeserialized => _isDeserialized;
-
-    public object? Message { get; private set; } = Type.IsBytes ? Payload.Array : null;
-
-    /// <summary>Why the message can't be deserialized; null if it can.</summary>
-    public Exception? Failure { get; private set; }
-
-    /// <summary>How long it took, in ticks of <see cref="Stopwatch"/>.</summary>
-    public long Elapsed { get; private set; }
-
-    /// <summary>
-    /// Copies a payload from the lane's buffer. A new array is slower, because its memory isn't in the processor's cache.
-    /// </summary>
-    public static PendingMessage Copy(in MessageParts parts, ReadOnlySpan<byte> payload)
-    {
-        if (parts.Type.Reader is not { } reader)
-            return new(parts.Recipient, parts.Sender, parts.Type, Payloads.Copy(payload)) { Copied = payload.Length };
-        var rented = ArrayPool<byte>.Shared.Rent(payload.Length);
-        payload.CopyTo(rented);
-        return Rented(parts, new(rented, 0, payload.Length), reader, copied: rented.Length);
-    }
-
-    /// <summary>Takes over a rented array.</summary>
-    public static PendingMessage Rented(
-        in MessageParts parts, ArraySegment<byte> payload, IPayloadReader reader, int copied = 0) =>
-        new(parts.Recipient, parts.Sender, parts.Type, payload) { Reader = reader, Copied = copied };
-
-    /// <summary>Called once, when the message is delivered or reported.</summary>
-    public void Release()
-    {
-        if (Reader is not null)
-            ArrayPool<byte>.Shared.Return(Payload.Array!);
-    }
-
-    public void Deserialize(Delivery delivery)
-    {
-        var started = Stopwatch.GetTimestamp();
-        try
-        {
-            Message = Reader is null ? delivery.Deserialize(Type, Payload.Array!) : Reader.Read(Payload);
-        }
-        catch (Exception e)
-        {
-            // It is reported when it is this message's turn.
-            Failure = e;
-        }
-        Elapsed = Stopwatch.GetTimestamp() - started;
-        _isDeserialized = true;
     }
 }

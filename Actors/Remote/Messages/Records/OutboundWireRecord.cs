@@ -1,9 +1,10 @@
 using ActorUdp.Messaging;
 using ActorUdp.Protocol.Wire;
+using Akka.Dispatch.SysMsg;
 
 namespace ActorUdp.Remote.Messages;
 
-/// <summary>A message to an actor of another node, serialized, or a marker, latch or barrier between such messages.</summary>
+/// <summary>A message to an actor of another node, or a marker, latch or barrier between such messages.</summary>
 internal readonly struct OutboundWireRecord
 {
     /// <summary>What a waiting record uses beside its payload, in bytes.</summary>
@@ -38,10 +39,8 @@ internal readonly struct OutboundWireRecord
     /// </summary>
     public Incarnation? Reader { get; init; }
 
-    /// <summary>
-    /// The formats from which one is chosen when it is known which process gets the message; null: there is no choice.
-    /// </summary>
-    public FormatChoice? Choice { get; init; }
+    /// <summary>Set while the message isn't serialized. <see cref="Payload"/> is then empty.</summary>
+    public WaitingObject? AsObject { get; init; }
 
     /// <summary>
     /// Whether the message is one of Akka's system messages, which must not be lost while both nodes live, or a marker for one.
@@ -64,7 +63,7 @@ internal readonly struct OutboundWireRecord
         HasMessage ? Recipient.Encoded.Bytes.Length + (SenderPath?.Bytes.Length ?? 0) + Type.Bytes.Length : 0;
 
     /// <summary>The memory that the record uses while it waits, without the object of its message.</summary>
-    public long Size => Overhead + (Choice?.Size ?? Payload?.Length ?? 0) + (Compressed?.Length ?? 0);
+    public long Size => Overhead + (Payload?.Length ?? 0) + (Compressed?.Length ?? 0);
 
     /// <summary>Whether it has no message of the application. Reports of losses leave it out.</summary>
     public bool IsOverheadOn(int lane)
@@ -86,16 +85,33 @@ internal readonly struct OutboundWireRecord
         return Message is StoredMessage { Lane: { } stored } ? stored : Recipient.LaneFor(Message);
     }
 
-    /// <summary>The same record in the format that was chosen for it.</summary>
-    public OutboundWireRecord With(in SerializedMessage chosen) =>
-        this with
+    /// <summary>A record whose message is only serialized when it can leave.</summary>
+    public static OutboundWireRecord OfObject(object message, IActorRef? sender, UdpActorRef recipient, WaitingObject waiting) =>
+        new()
         {
-            Payload = chosen.Payload,
-            Type = TypePart.Of(
-            chosen.Serializer, chosen.Manifest),
-            Reader = chosen.Reader,
-            Choice = null
+            Kind = WireRecordKind.Message,
+            Message = message,
+            Sender = sender,
+            Recipient = recipient,
+            Payload = [],
+            AsObject = waiting,
+            IsSystem = message is ISystemMessage,
         };
+}
+
+/// <summary>What is known about a message that waits as an object.</summary>
+internal sealed record WaitingObject
+{
+    /// <summary>Whether its node hadn't confirmed anything, so that it counts towards the limit for such objects.</summary>
+    public bool IsLimited { get; init; }
+
+    /// <summary>Says whether a process has said which format it accepts for it; null: no question is open.</summary>
+    public Func<Incarnation, bool>? IsFormatKnown { get; init; }
+
+    /// <summary>Counts it when its size is known; null: nothing does.</summary>
+    public IStatistics? Statistics { get; init; }
+
+    public Sequence Sequence { get; init; }
 }
 
 /// <summary>Stands for the object of a waiting message, which can be created again from the payload.</summary>

@@ -15,6 +15,11 @@ internal sealed class LaneChoice(LocalNode local, IShards shards, Func<string, b
     /// <summary>The actor that answers which formats a node accepts. Messages of the application wait for its answers.</summary>
     public const string Announcer = "/system/actor-udp-fast-messages";
 
+    /// <summary>
+    /// Stands for the lane of a selection whose recipients aren't known. Akka's messages never use the lane with that number.
+    /// </summary>
+    public const int AllLanes = LaneIds.Bulk;
+
     private const string TemporaryPath = $"/{RemotingInternals.Temporary}/";
 
     private static readonly ulong _temporaryHash = HashOf(TemporaryPath);

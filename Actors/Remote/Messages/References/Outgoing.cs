@@ -13,6 +13,12 @@ internal readonly record struct Outgoing(object Message, IActorRef? Sender, UdpA
     /// <summary>Whether it may reach a serializer that only one thread at a time may call.</summary>
     public bool NeedsTurn { get; init; }
 
+    /// <summary>Whether it has waited in the overflow queue, so that it may go on waiting there.</summary>
+    public bool HasWaited { get; init; }
+
+    /// <summary>Whether the later messages in its mailbox must follow it, whatever their recipient is.</summary>
+    public bool HoldsOthers { get; init; }
+
     /// <summary>Its place among all messages in its mailbox.</summary>
     public long Order { get; init; }
 }

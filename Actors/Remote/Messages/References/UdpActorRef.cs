@@ -11,6 +11,10 @@ internal class UdpActorRef : RemoteActorRef
     private const string SupervisorName = "actor-udp";
     private const int UnknownLane = -1;
 
+    // The lane, the sequence and the queue of a selection all need its path.
+    [ThreadStatic]
+    private static (SelectionPathElement[] Elements, ActorPath Anchor, string Path) _last;
+
     private readonly RemoteRefs _refs;
     private readonly TemporaryParent? _parent;
     private readonly string? _caller;
@@ -159,14 +163,18 @@ internal class UdpActorRef : RemoteActorRef
     }
 
     /// <summary>The lane for a message. One to a selection stays in order with messages to the selected actor.</summary>
-    public int LaneFor(object message) =>
-        message is ActorSelectionMessage selection ? _refs.Lanes.LaneOf(PathOf(selection, Path.ToStringWithoutAddress())) : Lane;
+    public int LaneFor(object message)
+    {
+        if (message is not ActorSelectionMessage selection)
+            return Lane;
+        return IsOpen(selection) ? LaneChoice.AllLanes : _refs.Lanes.LaneOf(PathOf(selection));
+    }
 
     /// <summary>A hash of the path that a message is for. All references and selections with that path have the same.</summary>
     public int HashFor(object message)
     {
         if (message is ActorSelectionMessage selection)
-            return LaneChoice.HashOf(PathOf(selection, Path.ToStringWithoutAddress())).GetHashCode();
+            return LaneChoice.HashOf(PathOf(selection)).GetHashCode();
         if (_hash == 0)
             _hash = LaneChoice.HashOf(Path.ToStringWithoutAddress()).GetHashCode();
         return _hash;
@@ -175,8 +183,10 @@ internal class UdpActorRef : RemoteActorRef
     /// <summary>The caller, shard or region whose order a message keeps.</summary>
     public Sequence SequenceFor(object message, IActorRef? sender)
     {
+        if (message is ActorSelectionMessage open && IsOpen(open))
+            return default;
         var sequence = message is ActorSelectionMessage selection
-            ? _refs.Lanes.SequenceOf(PathOf(selection, Path.ToStringWithoutAddress()))
+            ? _refs.Lanes.SequenceOf(PathOf(selection))
             : OwnSequence();
         return sequence.Region is null ? sequence : _refs.Lanes.Shards.SequenceOf(message, sender, Path, sequence.Region);
     }
@@ -205,12 +215,23 @@ internal class UdpActorRef : RemoteActorRef
         _refs.Filter?.OnSystemMessage(message);
     }
 
+    // With a pattern or a step to a parent, only the other node can tell which actors a selection means.
+    private static bool IsOpen(ActorSelectionMessage selection) =>
+        !Array.TrueForAll(selection.Elements, static element => element is SelectChildName);
+
     private static EnvelopePart Encode(ActorPath path)
     {
         var text = path.ToSerializationFormat();
         if (path.Parent is not ChildActorPath)
             return new(Encoding.UTF8.GetBytes(text), PartKind.Actor);
         return EnvelopePart.OfPath(text, EnvelopePart.ContainerOf(text), IsTemporary(path) ? PartKind.Caller : PartKind.Actor);
+    }
+
+    private string PathOf(ActorSelectionMessage selection)
+    {
+        if (!ReferenceEquals(_last.Elements, selection.Elements) || !ReferenceEquals(_last.Anchor, Path))
+            _last = (selection.Elements, Path, PathOf(selection, Path.ToStringWithoutAddress()));
+        return _last.Path;
     }
 
     private Sequence OwnSequence()

@@ -16,7 +16,7 @@ internal readonly struct DirectLane(RemotePeer peer, int lane, Incarnation? read
     {
         if (outgoing.NeedsTurn || outgoing.Sender is TracedSender || outgoing.Recipient.IsDaemon)
             return null;
-        return outgoing.Message is ISystemMessage ? null : new(peer, outgoing.Lane);
+        return outgoing.Message is ISystemMessage || outgoing.Lane == LaneChoice.AllLanes ? null : new(peer, outgoing.Lane);
     }
 
     /// <summary>The same lane for a message in a format that only this process is known to accept.</summary>

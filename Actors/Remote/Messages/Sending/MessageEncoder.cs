@@ -35,31 +35,24 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
         TimeSpan.FromTicks(
             Math.Min(local.Timeouts.Answer / TimeSpan.NanosecondsPerTick, local.Settings.GiveUpTimeout.Ticks));
 
-    /// <summary>Encodes a waiting message again, for another process or connection.</summary>
-    /// <returns>A record without a payload if the message has become a dead letter.</returns>
-    public OutboundWireRecord EncodeAgain(object message, IActorRef? sender, UdpActorRef recipient, KnownPeer peer) =>
-        Encode(message, sender, recipient, peer, direct: null, found: null, out var record, out _) == EncodeResult.AsRecord
-            ? record
-            : new() { Kind = WireRecordKind.Message };
-
     /// <summary>Encodes a message on the caller's thread.</summary>
     /// <param name="message">The message.</param>
     /// <param name="sender">Its sender.</param>
     /// <param name="recipient">Its recipient.</param>
-    /// <param name="peer">The node, whose process determines the format.</param>
+    /// <param name="peer">The node, whose process determines the format; null: it is the default.</param>
     /// <param name="direct">The lane that is offered a payload before it is copied into an array; null: none.</param>
     /// <param name="found">Akka's serializer for the message, if the caller has looked it up.</param>
     /// <param name="record">The record, if the result is <see cref="EncodeResult.AsRecord"/>.</param>
     /// <param name="size">The bytes of the payload.</param>
     public EncodeResult Encode(
-        object message, IActorRef? sender, UdpActorRef recipient, KnownPeer peer, DirectLane? direct, Serializer? found,
+        object message, IActorRef? sender, UdpActorRef recipient, KnownPeer? peer, DirectLane? direct, Serializer? found,
         out OutboundWireRecord record, out int size)
     {
         record = default;
         size = 0;
         try
         {
-            if (formats is null || !formats.TrySerialize(message, peer, out var serialized))
+            if (formats is null || peer is null || !formats.TrySerialize(message, peer, out var serialized))
             {
                 var serializer = found ?? local.System.Serialization.FindSerializerFor(message);
                 if (direct is { } lane && serializer is AkkaJsonSerializer { IncludeManifest: false } json)
@@ -76,6 +69,11 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
                     serialized = Serialize(message, serializer);
                 }
             }
+            else if (serialized.IsFormatKnown is { } isKnown)
+            {
+                record = OutboundWireRecord.OfObject(message, sender, recipient, new() { IsFormatKnown = isKnown });
+                return EncodeResult.AsRecord;
+            }
             else if (serialized.Lent is { } lent)
             {
                 size = lent.Span.Length;
@@ -85,7 +83,7 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
                 serialized = serialized with { Payload = lent.Keep() };
             }
             size = serialized.Payload.Length;
-            if (size > MaximumMessage && serialized.Choice is null)
+            if (size > MaximumMessage)
             {
                 var problem = $"{size} bytes exceed actor-udp.maximum-message-size = {MaximumMessage}. Raise it on both nodes";
                 deadLetters.Reject(message, sender, recipient, new(UnsentReason.MessageTooLarge, problem));
@@ -101,7 +99,6 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
                 Type = TypePart.Of(serialized.Serializer, serialized.Manifest),
                 Payload = serialized.Payload,
                 Reader = serialized.Reader,
-                Choice = serialized.Choice,
                 IsSystem = message is ISystemMessage,
             };
             return EncodeResult.AsRecord;
@@ -131,7 +128,7 @@ internal sealed class MessageEncoder(LocalNode local, DeadLetterLog deadLetters,
     {
         var parameters = peer.Snapshot.Parameters;
         var isAllowed = parameters.Epoch == 0 ? local.Compression != Compression.Off : parameters.Allows(Features.Compression);
-        if (!isAllowed || record.Choice is not null)
+        if (!isAllowed)
             return record;
         var compressors = _compressors.GetOrAdd(peer, static (_, lanes) => NewCompressors(lanes), local.Protocol.LaneCount);
         using var compressed = compressors[lane].Compress(local.Compression, record.Payload);

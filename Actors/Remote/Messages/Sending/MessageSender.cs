@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using ActorUdp.Messaging;
+using Akka.Dispatch.SysMsg;
 using Google.Protobuf;
 
 namespace ActorUdp.Remote.Messages;
@@ -9,10 +9,11 @@ namespace ActorUdp.Remote.Messages;
 /// </summary>
 /// <remarks>
 /// <para>
-/// <b>A message can wait</b> as an object in the <see cref="PeerMailbox"/> (step 2); serialized in the peer's overflow queue, for
-/// a connection, for room or for its format (step 6); and in the connection's send queue, for the network. One for a node without
-/// ActorUdp can wait in <see cref="AkkaCalls"/> and in Akka instead. Only a test's throttle, and fast failover's hand-over of a
-/// singleton, hold a message before it gets here.
+/// <b>A message can wait</b> in three places. In the <see cref="PeerMailbox"/>, it is an object that waits for a thread (step 2).
+/// In the peer's <see cref="OverflowQueue"/>, it waits for a process, for room or for its format (step 6). There it is an object
+/// or bytes, as <see cref="WaitingMessages"/> decides. In the connection's send queue, its bytes wait for the network. One for a
+/// node without ActorUdp can wait in <see cref="AkkaCalls"/> and in Akka instead. Only a test's throttle, and fast failover's
+/// hand-over of a singleton, hold a message before it gets here.
 /// </para>
 /// <para>
 /// <b>Messages to one actor keep their order</b>, because they have one queue in the mailbox, and one lane. No message skips a
@@ -44,33 +45,21 @@ internal sealed class MessageSender(
     public PeerWriter WriterOf(SerializerTurn turn) =>
         (PeerWriter)(turn.Mailbox.Writer ?? turn.Mailbox.KeepWriter(new PeerWriter(local, turn, deadLetters, this)));
 
-    /// <summary>Continues with a message that has waited in step 2, and returns the peer that has got it.</summary>
-    public RemotePeer WriteWaiting(in Outgoing outgoing)
-    {
-        // Meanwhile, the peer may have retired, or a flow may have replaced it.
-        var peer = ways.PeerOf(outgoing.Recipient);
-        Write(peer, outgoing);
-        return peer;
-    }
+    /// <summary>Continues with a message that has waited in step 2. Its peer may have been replaced meanwhile.</summary>
+    public void WriteWaiting(in Outgoing outgoing) => Write(ways.PeerOf(outgoing.Recipient), outgoing);
 
     /// <summary>Sends a message whose peer is known.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Continue(RemotePeer peer, object message, IActorRef? sender, UdpActorRef recipient)
     {
-        var lane = recipient.LaneFor(message);
-        var outgoing = new Outgoing(message, sender, recipient, recipient.SequenceFor(message, sender))
-        {
-            Lane = lane,
-            NeedsTurn = inTurn.NeedsTurn(message, recipient, lane, out var serializer),
-            Serializer = serializer,
-        };
+        var outgoing = inTurn.Describe(message, sender, recipient, recipient.SequenceFor(message, sender));
         if (outgoing.Sequence.Entity is not null)
             Statistics?.OnForwarding(outgoing.Sequence, sender);
 
         // 2. This thread writes the message if nothing speaks against that. Otherwise, the peer's writer does.
         var mustWait = PeerWriter.IsLeftToWriter(peer, outgoing);
-        var mayWait = mustWait || peer.Turn.Mailbox.MayPrecede(outgoing) || peer.OverflowQueue.Limits.Objects.AreKept;
-        if (!mayWait || !WriterOf(peer.Turn).TryAdd(peer, outgoing, mustWait))
+        var mayWait = mustWait || peer.Turn.Mailbox.MayPrecede(outgoing);
+        if (!mayWait || !WriterOf(peer.Turn).TryAdd(outgoing, mustWait))
             Write(peer, outgoing);
     }
 
@@ -83,32 +72,39 @@ internal sealed class MessageSender(
             return;
         }
 
-        // 4. Encode. A small message that needs no more steps is written straight into the send queue.
+        // 4. Encode it, unless it can wait as an object. An array is its own bytes. A small message that needs no more steps
+        //    goes straight into the send queue.
         var (message, sender, recipient, sequence) = outgoing;
         var isOnSideLane = _lanes.IsOnSideLane(peer, sequence);
-        var direct = isOnSideLane ? null : DirectLane.For(peer, outgoing);
+        var waiting = peer.OverflowQueue.TryKeepObject(outgoing.Lane);
+        if (waiting is not null && message is (ISystemMessage or byte[]))
+            waiting = null;
+        var direct = isOnSideLane || waiting is not null ? null : DirectLane.For(peer, outgoing);
         if (message is IBufferMessage protobuf && direct is { } open
             && encoder.TrySendProtobuf(protobuf, outgoing.Serializer, sender, recipient, open, out var length))
         {
             Statistics?.OnSerialized(outgoing, length);
             return;
         }
-        EncodeAndQueue(peer, outgoing, direct, isOnSideLane);
+        EncodeAndQueue(peer, outgoing, direct, waiting, isOnSideLane);
     }
 
     // A method of its own, so that a message without a record needn't clear the stack for several of them.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private void EncodeAndQueue(RemotePeer peer, in Outgoing outgoing, DirectLane? direct, bool isOnSideLane)
+    private void EncodeAndQueue(
+        RemotePeer peer, in Outgoing outgoing, DirectLane? direct, WaitingObject? waiting, bool isOnSideLane)
     {
         var (message, sender, recipient, sequence) = outgoing;
-        var result = outgoing.NeedsTurn
-            ? inTurn.Encode(message, sender, recipient, peer, out var record, out var size)
-            : encoder.Encode(message, sender, recipient, peer, direct, outgoing.Serializer, out record, out size);
-        Statistics?.OnSerialized(outgoing, size);
-        if (result != EncodeResult.AsRecord)
+        OutboundWireRecord record;
+        if (waiting is not null)
+        {
+            waiting = waiting with { Statistics = Statistics, Sequence = sequence };
+            record = OutboundWireRecord.OfObject(message, sender, recipient, waiting);
+        }
+        else if (!inTurn.TryEncode(outgoing, peer, direct, Statistics, out record))
+        {
             return;
-        if (record.Payload!.Length >= PayloadCompressor.MinimumLength)
-            record = encoder.Compress(peer, record, outgoing.Lane);
+        }
 
         // 5. Keep the order between lanes, if the message concerns several.
         // 6. Queue it, on the connection if the way is free, and in the overflow queue otherwise.

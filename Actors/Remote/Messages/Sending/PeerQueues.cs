@@ -7,11 +7,11 @@ internal sealed class PeerQueues(LocalNode local, FlowChoice flows, AkkaCalls ak
     /// <returns>Why it isn't sent; null if it is.</returns>
     public Rejection? Queue(RemotePeer peer, in OutboundWireRecord record, int lane)
     {
-        // The sender's turn counts system messages, and chooses formats.
-        if (record.IsSystem || record.Choice is not null)
+        // The sender's turn counts system messages, has objects serialized, and orders the lanes around a selection.
+        if (record.IsSystem || record.AsObject is not null || lane == LaneChoice.AllLanes)
             return AddWaiting(peer, record, lane);
 
-        // The snapshot first: the turn lets unread messages wait before it publishes the connection that they are for.
+        // The snapshot first: the turn lets unsent messages wait before it publishes the connection that they are for.
         var known = peer.Snapshot;
         if (!WayChooser.MayUseConnection(peer, known, record.Recipient, lane, record.Payload?.Length ?? 0))
             return AddWaiting(peer, record, lane);

@@ -1,4 +1,3 @@
-using ActorUdp.Endpoints;
 using Akka.Dispatch.SysMsg;
 
 namespace ActorUdp.Remote.Messages;
@@ -15,10 +14,7 @@ internal sealed class PeerWriter(LocalNode local, SerializerTurn turn, DeadLette
 
     private readonly PeerMailbox _mailbox = turn.Mailbox;
 
-    // The peer whose backlog has outgrown the budget.
-    private volatile RemotePeer? _full;
-
-    /// <summary>Whether a message waits although it follows no other one, and its lane has room.</summary>
+    /// <summary>Whether a message waits although it follows no other one.</summary>
     public static bool IsLeftToWriter(RemotePeer peer, in Outgoing message)
     {
         if (message.NeedsTurn)
@@ -30,43 +26,16 @@ internal sealed class PeerWriter(LocalNode local, SerializerTurn turn, DeadLette
         return servesMany && !peer.Snapshot.UsesAkkaRemote;
     }
 
-    /// <param name="peer">The peer that carries the message now.</param>
     /// <param name="message">The message.</param>
     /// <param name="mustWait">The result of <see cref="IsLeftToWriter"/>.</param>
     /// <returns>False if the message needn't wait, so that the caller writes it.</returns>
-    public bool TryAdd(RemotePeer peer, in Outgoing message, bool mustWait)
+    public bool TryAdd(in Outgoing message, bool mustWait)
     {
-        if (peer.OverflowQueue.Limits.Objects.AreKept)
-        {
-            Follow(peer);
-            var isBackedUp = peer.IsBackedUp(message.Lane);
-            var hasObjects = _mailbox.HasMessages(message.Lane, out var hasStalled);
-            var needsRoom = (isBackedUp || hasStalled) && message.Message is not ISystemMessage;
-            var refusal = needsRoom ? peer.OverflowQueue.Limits.RefusalOfObject() : null;
-            if (refusal is { } why && hasObjects)
-            {
-                deadLetters.Reject(message.Message, message.Sender, message.Recipient, why);
-                return true;
-            }
-
-            // If the heap has no room for its object, the budget may have room for its bytes.
-            mustWait |= isBackedUp && refusal is null;
-        }
         if (!_mailbox.TryAdd(message, mustWait, out var needsWriter))
             return false;
         if (needsWriter)
             local.Messages.Execute(this);
         return true;
-    }
-
-    /// <summary>A peer's backlog has outgrown the budget. Further messages of its full lanes stay in the mailbox.</summary>
-    public void Follow(RemotePeer peer)
-    {
-        if (_full == peer)
-            return;
-        peer.OverflowQueue.Limits.Objects.ResumeWith(Resume);
-        _full = peer;
-        _mailbox.IsFull ??= lane => _full?.IsBackedUp(lane) == true;
     }
 
     /// <summary>Makes dead letters of the messages that no thread has begun to write.</summary>
@@ -76,8 +45,7 @@ internal sealed class PeerWriter(LocalNode local, SerializerTurn turn, DeadLette
 
     public void Run()
     {
-        // A simulation must not depend on the machine's speed.
-        var end = local.Network.IsSimulated ? long.MaxValue : Environment.TickCount64 + DeliveryExecutor.MaximumTurn;
+        var end = local.EndOfTurn();
         MailboxQueue? queue = null;
         for (var taken = 0; taken == 0 || queue is not null; taken++)
         {
@@ -87,14 +55,6 @@ internal sealed class PeerWriter(LocalNode local, SerializerTurn turn, DeadLette
             if (queue is not null)
                 Write(message, local.IsShutDown ? Rejection.ShuttingDown : null);
         }
-        if (_full is not null && turn.Mailbox.Count == 0)
-            _full = null;
-    }
-
-    private void Resume()
-    {
-        if (_mailbox.Resume())
-            local.Messages.Execute(this);
     }
 
     private void Write(in Outgoing message, Rejection? refusal)
@@ -103,8 +63,8 @@ internal sealed class PeerWriter(LocalNode local, SerializerTurn turn, DeadLette
         {
             if (refusal is { } why)
                 deadLetters.Reject(message.Message, message.Sender, message.Recipient, why);
-            else if (next.WriteWaiting(message) is { OverflowQueue.Limits.Objects.AreKept: true } peer)
-                Follow(peer);
+            else
+                next.WriteWaiting(message);
         }
         catch (OutOfMemoryException e) when (refusal is null)
         {

@@ -12,8 +12,8 @@ internal sealed class WayChooser(RemotePeers peers, FlowChoice flows)
         if (WayOf(peer, known, recipient, lane) != Way.Connection)
             return false;
 
-        // The overflow queue limits the memory for such a node.
-        if (known.IsPortClosed)
+        // The overflow queue keeps messages for the next process, and limits their memory.
+        if (known.IsInDoubt)
             return false;
 
         // It also decides who gets the last memory.

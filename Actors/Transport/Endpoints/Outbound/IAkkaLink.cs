@@ -43,10 +43,10 @@ internal interface IAkkaLink
     void OnBlockedProcessAnswered();
 
     /// <summary>
-    /// Sends messages again that no process has received, and takes them out of the list. See
+    /// Gives a new process the messages that have never left, and takes them out of the list. See
     /// <see cref="OutboundConnection.TakesBack"/>.
     /// </summary>
-    void SendAgain(List<(int Lane, byte[] Message)> unread);
+    void SendAgain(List<(int Lane, byte[] Message)> unsent);
 
     /// <summary>The link is removed.</summary>
     /// <param name="refusal">Why the peer isn't dialed, now or with another link; null if it may be.</param>

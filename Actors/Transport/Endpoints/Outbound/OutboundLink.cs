@@ -388,7 +388,7 @@ internal sealed class OutboundLink : EndpointLink
     {
         var numbered = _connections.Create(Peer, this);
         if (Services.Remoting is not null)
-            numbered.Connection.TakesBack = unread => AkkaLink?.SendAgain(unread);
+            numbered.Connection.TakesBack = unsent => AkkaLink?.SendAgain(unsent);
         return numbered;
     }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json;
+using ActorUdp.Cli.Processes;
 using ActorUdp.TestKit;
 using Akka.Cluster.Sharding;
 using Akka.Routing;
@@ -6,14 +8,16 @@ using Shop;
 namespace ActorUdp.Workbench.Bench.Costs;
 
 /// <summary>What one message has cost both nodes.</summary>
-/// <param name="Way">How it has travelled.</param>
 /// <param name="Nanoseconds">The processor time.</param>
 /// <param name="Bytes">The allocations.</param>
-internal sealed record MessageCost(string Way, double Nanoseconds, double Bytes);
+internal sealed record MessageCost(double Nanoseconds, double Bytes);
 
 /// <summary>Two members in virtual time. One thread does all their work, so no thread waits, spins or is woken.</summary>
-internal sealed class CostNodes : IAsyncDisposable
+internal sealed class CostNodes
 {
+    /// <summary>The hidden verb that runs such a process.</summary>
+    public const string VerbName = "cost-nodes";
+
     private const int Batch = 2_000;
     private const int Entities = 100;
     private const string Role = "host";
@@ -28,27 +32,19 @@ internal sealed class CostNodes : IAsyncDisposable
     private readonly SimulatedNetwork _network = new(seed: 1, SimulatedTime.Virtual);
     private readonly Arrivals _arrivals = new();
 
-    /// <summary>Sends batches on each way in turn, and returns the cost of its cheapest batch.</summary>
-    public async Task<MessageCost[]> MeasureAsync(TimeSpan time, CancellationToken cancelled)
+    /// <summary>The names of the ways that a message can take.</summary>
+    public static string[] Ways { get; } = ["direct", "router", "region"];
+
+    /// <summary>Answers the command "send", which sends one batch on the way with a number.</summary>
+    public static async Task RunAsync()
     {
-        var ways = await StartAsync();
-        List<MessageCost> costs = [];
-        for (var end = DateTime.UtcNow + time; costs.Count == 0 || DateTime.UtcNow < end;)
-        {
-            cancelled.ThrowIfCancellationRequested();
-            foreach (var way in ways)
-                costs.Add(await SendBatchAsync(way));
-        }
-        return LowestOf(costs);
+        var nodes = new CostNodes();
+        var ways = await nodes.StartAsync();
+        await new ProcessCommands()
+            .On("send", async command =>
+                JsonSerializer.SerializeToNode(await nodes.SendBatchAsync(ways[(int)command["way"]!]))!.AsObject())
+            .RunAsync();
     }
-
-    public static MessageCost[] LowestOf(IEnumerable<MessageCost> costs) =>
-    [
-        .. costs.GroupBy(cost => cost.Way)
-            .Select(way => new MessageCost(way.Key, way.Min(cost => cost.Nanoseconds), way.Min(cost => cost.Bytes))),
-    ];
-
-    public ValueTask DisposeAsync() => _network.DisposeAsync();
 
     private async Task<Way[]> StartAsync()
     {
@@ -63,9 +59,9 @@ internal sealed class CostNodes : IAsyncDisposable
         object[] orders = [.. Enumerable.Range(1, Batch).Select(number => Order.Create(number))];
         return
         [
-            new("direct", direct, orders),
-            new("router", client.ActorOf(new RoundRobinGroup(path).Props()), orders),
-            new("region", region, [.. orders.Select((order, i) => new ShardingEnvelope($"{i % Entities}", order))]),
+            new(direct, orders),
+            new(client.ActorOf(new RoundRobinGroup(path).Props()), orders),
+            new(region, [.. orders.Select((order, i) => new ShardingEnvelope($"{i % Entities}", order))]),
         ];
     }
 
@@ -77,10 +73,10 @@ internal sealed class CostNodes : IAsyncDisposable
         await _network.AtOnce(() => Array.ForEach(way.Messages, message => way.Recipient.Tell(message, ActorRefs.NoSender)));
         await _network.Until(() => _arrivals.Count == goal, _patience);
         var nanoseconds = (Environment.CpuUsage.TotalTime - time).TotalNanoseconds;
-        return new(way.Name, nanoseconds / Batch, (GC.GetTotalAllocatedBytes(precise: true) - bytes) / (double)Batch);
+        return new(nanoseconds / Batch, (GC.GetTotalAllocatedBytes(precise: true) - bytes) / (double)Batch);
     }
 
-    private sealed record Way(string Name, IActorRef Recipient, object[] Messages);
+    private sealed record Way(IActorRef Recipient, object[] Messages);
 
     private sealed class Arrivals
     {
