@@ -9,7 +9,11 @@ internal struct CubicWindow()
     /// <summary>The lowest threshold (RFC 9438 section 4.6).</summary>
     private const double LeastThreshold = 2;
 
+    /// <summary>Without a peak, the window grows by at least this share in a round trip (<c>bictcp_update</c>).</summary>
+    private const double LeastGrowth = 0.05;
+
     // W_max, W_est, K and t of section 4.1.2. Only the time in which the window may grow counts for t (section 5.8).
+    // The peak is 0 until a loss has shown one, and after a timeout.
     private double _peak;
     private double _reno;
     private double _k;
@@ -26,6 +30,9 @@ internal struct CubicWindow()
 
     public readonly bool IsInSlowStart => Size < Threshold && !IsRecovering;
 
+    /// <summary>The window at which the cubic function is flat.</summary>
+    private readonly double Plateau => Math.Max(_peak, Threshold);
+
     public void Scale(double factor)
     {
         Size *= factor;
@@ -37,11 +44,7 @@ internal struct CubicWindow()
 
     public void GrowInSlowStart(double datagrams) => Size = Math.Min(Size + datagrams, Threshold);
 
-    public void EndSlowStart()
-    {
-        _peak = Size;
-        BeginEpoch(Size);
-    }
+    public void EndSlowStart() => BeginEpoch(Size);
 
     /// <param name="datagrams">What was acknowledged.</param>
     /// <param name="elapsed">The time since the last acknowledgement.</param>
@@ -50,7 +53,9 @@ internal struct CubicWindow()
     {
         _seconds += elapsed;
         _reno += CubicFunction.Alpha * datagrams / Size;
-        var target = CubicFunction.Target(_seconds, rtt, _k, _peak, Size);
+        var target = CubicFunction.Target(_seconds, rtt, _k, Plateau, Size);
+        if (_peak == 0)
+            target = Math.Max(target, Size * (1 + LeastGrowth));
         Size = Math.Max(_reno, Size + (target - Size) * Math.Min(1, datagrams / Size));
     }
 
@@ -108,7 +113,6 @@ internal struct CubicWindow()
     {
         Threshold = threshold;
         _reno = threshold;
-        _peak = Math.Max(_peak, threshold);
         _k = CubicFunction.K(_peak, threshold);
         _seconds = 0;
     }

@@ -100,6 +100,47 @@ public class CubicSpec
         Assert.InRange((double)_cubic.Window / second, 0.75, 0.9);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Without_a_peak_the_window_grows_by_5_percent_in_a_round_trip(bool isAfterTimeout)
+    {
+        CubicWindow window = new();
+        window.GrowInSlowStart(990);
+        if (isAfterTimeout)
+        {
+            window.Reduce();
+            window.Collapse();
+            window.GrowInSlowStart(1_000);
+        }
+        else
+        {
+            window.EndSlowStart();
+        }
+        var before = window.Size;
+
+        window.GrowInCongestionAvoidance(before, elapsed: 0.02, rtt: 0.02);
+
+        Assert.Equal(1.05, window.Size / before, 3);
+    }
+
+    [Fact]
+    public void A_timeout_leaves_no_peak_for_fast_convergence()
+    {
+        CubicWindow window = new();
+        window.GrowInSlowStart(990);
+        window.Reduce();
+        window.Collapse();
+        window.GrowInSlowStart(399);
+
+        window.Reduce();
+        window.EndRecovery();
+        for (var time = 0.0; time < CubicFunction.K(400, 280); time += 0.1)
+            window.GrowInCongestionAvoidance(window.Size, elapsed: 0.1, rtt: 0.1);
+
+        Assert.InRange(window.Size, 399, 401);
+    }
+
     [Fact]
     public void Losses_leave_a_transfer_two_segments_and_other_flows_the_initial_window()
     {
