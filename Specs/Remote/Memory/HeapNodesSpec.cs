@@ -29,13 +29,6 @@ public abstract class HeapNodesSpec : IAsyncLifetime
 
     private protected static MemoryBudget BudgetOf(RemoteNode node) => NodeWiring.Of(node.System)!.Local.Services.Memory;
 
-    /// <summary>The allocations of a process in which any two objects may fill the heap.</summary>
-    private protected static Func<long> EndlessGarbage()
-    {
-        var allocated = 0L;
-        return () => Interlocked.Add(ref allocated, 1L << 30);
-    }
-
     private protected static ConcurrentQueue<T> Collect<T>(RemoteNode node)
     {
         ConcurrentQueue<T> all = [];

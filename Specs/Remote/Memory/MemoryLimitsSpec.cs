@@ -84,7 +84,7 @@ public sealed class MemoryLimitsSpec : HeapNodesSpec
     {
         const int Heap = 16 * MiB;
         var firewall = new Firewall();
-        var a = Start(UdpOnly, new() { Heap = Heap, Allocated = EndlessGarbage() });
+        var a = Start(UdpOnly, new() { Heap = Heap });
         var silent = Start(UdpOnly, new() { Network = firewall.Network });
         var healthy = Start(UdpOnly);
         var deadLetters = Collect<DeadLetter>(a);
@@ -155,9 +155,10 @@ public sealed class MemoryLimitsSpec : HeapNodesSpec
     {
         const int Messages = 500;
         var firewall = new Firewall { IsClosed = true };
-        var a = Start(UdpOnly, new() { Network = firewall.Network, Allocated = EndlessGarbage() });
+
+        // With that setting, no objects wait.
+        var a = Start($"{UdpOnly}actor-udp.send-queue.overflow = 16 MiB", new() { Network = firewall.Network });
         var target = a.Provider.ResolveActorRef($"{Start(UdpOnly).Address}/user/archive");
-        target.Tell("the only one that waits as an object");
         object message = isArray ? new byte[10_000] : Histogram.Of(1);
 
         for (var i = 0; i < Messages; i++)

@@ -21,27 +21,25 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
     private readonly RemoteNode _sender;
     private readonly RemoteNode _late;
     private readonly ConcurrentQueue<DeadLetter> _deadLetters;
-    private long _allocated;
 
     public WaitingObjectsSpec()
     {
-        _sender = Start(Settings, new() { Heap = Heap, Allocated = () => Volatile.Read(ref _allocated) });
+        _sender = Start(Settings, new() { Heap = Heap });
         _late = Start(Settings, new() { Network = _firewall.Network });
         _deadLetters = Collect<DeadLetter>(_sender);
     }
 
     [Theory]
-    [InlineData(false, false)]
-    [InlineData(false, true)]
-    [InlineData(true, true)]
-    public async Task A_burst_of_twice_the_heap_arrives_in_order_although_answers_are_late(bool isArray, bool isConnected)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_burst_of_twice_the_heap_arrives_in_order_although_answers_are_late(bool isConnected)
     {
         var probe = _late.Probe("store");
         if (isConnected)
             await _sender.Reaches(_late);
         _firewall.IsClosed = true;
 
-        var store = Send(_late, Messages, isArray);
+        var store = Send(_late, Messages);
         await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.Objects > 0, () => "No objects wait.");
         Assert.InRange(BudgetOf(_sender).Sending.Used, 0, Heap / 2);
         _firewall.IsClosed = false;
@@ -52,13 +50,12 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
     }
 
     [Fact]
-    public async Task A_silent_node_gets_no_more_objects_when_they_may_have_become_large()
+    public async Task A_silent_node_gets_no_objects_beyond_an_eighth_of_the_heap()
     {
         var probe = _late.Probe("store");
         var store = await Stall();
 
-        _allocated = Heap / 8;
-        store.Tell(new Page(-1, _document));
+        store.Tell(new Page(-1, new('x', Heap / 16)));
         _firewall.IsClosed = false;
 
         await Arrive(probe, Messages);
@@ -69,20 +66,20 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
     public async Task A_node_that_has_never_answered_has_a_limit_in_bytes()
     {
         _firewall.IsClosed = true;
-        var store = Send(_late, 1, isArray: false);
+        var store = (UdpActorRef)_sender.Provider.ResolveActorRef($"{_late.Address}/system/store");
 
-        _allocated = Heap / 8;
-        Send(_late, Messages, isArray: false);
+        for (var number = 0; number < Messages; number++)
+            store.Tell(new Page(number, new('x', Size)));
 
-        await Eventually.Holds(() => _deadLetters.Count >= Messages * 3 / 4, () => $"It has refused {_deadLetters.Count}.");
-        Assert.Equal(1, store.Peer.OverflowQueue.Limits.Objects);
+        await Eventually.Holds(() => _deadLetters.Count >= Messages / 2, () => $"It has refused {_deadLetters.Count}.");
+        Assert.InRange(store.Peer.OverflowQueue.Limits.Objects, 1, Heap / 8 / (2 * Size));
     }
 
     [Fact]
-    public async Task A_node_that_confirms_its_backlog_has_no_limit_whatever_the_application_allocates()
+    public async Task A_node_that_confirms_its_backlog_has_no_limit()
     {
         const string Observed = $"{Settings}\n{ObservedSerializer.ParallelSettings}";
-        var sender = Start(Observed, new() { Heap = Heap, Allocated = EndlessGarbage() });
+        var sender = Start(Observed, new() { Heap = Heap });
         var slow = Start(Observed, new() { Heap = Heap });
         var (probe, deadLetters, calls) = (slow.Probe("store"), Collect<DeadLetter>(sender), 0);
         var store = (UdpActorRef)sender.Provider.ResolveActorRef($"{slow.Address}/system/store");
@@ -95,7 +92,7 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
         for (var number = 0; number < Messages; number++)
         {
             await Eventually.Holds(() => !store.Peer.OverflowQueue.Limits.IsSilent, () => "The node is silent.");
-            store.Tell(new Numbered(_document, number));
+            store.Tell(new Numbered(new string('x', Size), number));
         }
 
         Assert.InRange(store.Peer.OverflowQueue.Limits.Objects, Messages / 4, Messages);
@@ -134,7 +131,6 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
         await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.IsSilent, () => "The node isn't silent.");
 
         // A large message of a third node takes the rest of the budget.
-        _allocated = Heap;
         BudgetOf(_sender).Sending.Lent = received;
         store.Tell("second");
         firewall.IsClosed = false;
@@ -175,29 +171,26 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
     private static async Task Arrive(TestProbe probe, int count)
     {
         for (var number = 0; number < count; number++)
-        {
-            var message = await probe.ExpectMsgAsync<object>(TimeLimit);
-            Assert.Equal(number, message is Page page ? page.Number : BitConverter.ToInt32((byte[])message));
-        }
+            Assert.Equal(number, (await probe.ExpectMsgAsync<Page>(TimeLimit)).Number);
     }
 
     private async Task<UdpActorRef> Stall()
     {
         await _sender.Reaches(_late);
         _firewall.IsClosed = true;
-        var store = Send(_late, Messages, isArray: false);
+        var store = Send(_late, Messages);
         await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.Objects > 0, () => "No objects wait.");
         return store;
     }
 
-    private UdpActorRef Send(RemoteNode to, int count, bool isArray)
+    private UdpActorRef Send(RemoteNode to, int count)
     {
         var store = (UdpActorRef)_sender.Provider.ResolveActorRef($"{to.Address}/system/store");
         for (var number = 0; number < count; number++)
         {
-            var bytes = new byte[Size];
-            BitConverter.TryWriteBytes(bytes, number);
-            store.Tell(isArray ? bytes : new Page(number, _document));
+            // Garbage, which must not count.
+            GC.KeepAlive(new byte[Size]);
+            store.Tell(new Page(number, _document));
         }
         return store;
     }

@@ -155,7 +155,7 @@ public sealed class RoutedMessagesSpec : HeapNodesSpec
     private static object ContentOf(DeadLetter letter) => WrappedMessage.Unwrap(letter.Message);
 
     private void StartClient(string settings = "") =>
-        _client = Start(Settings + settings, new() { Heap = Heap, Allocated = EndlessGarbage() });
+        _client = Start(Settings + settings, new() { Heap = Heap });
 
     /// <summary>Waits until both nodes have handled the deployments and system messages that are on their way.</summary>
     private async Task AwaitSystemMessages()

@@ -2,6 +2,7 @@ using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
+using Akka.Dispatch.SysMsg;
 
 namespace ActorUdp.Remote.Messages;
 
@@ -51,12 +52,16 @@ internal sealed class OverflowQueue(
     /// <inheritdoc cref="WaitingMessages.HasDeadLetters"/>
     public bool HasDeadLetters => limits.HasDeadLetters;
 
-    /// <summary>Returns null if the next message of a lane must be serialized now. Any thread.</summary>
-    public WaitingObject? TryKeepObject(int lane)
+    /// <summary>Returns null if a message must be serialized now. Any thread.</summary>
+    public WaitingObject? TryKeepObject(object message, int lane)
     {
         var isBackedUp = HasBacklog(RouteState.Udp, lane);
         var isFree = !isBackedUp && peer.Snapshot.IsConnected;
-        return isFree || lane == LaneIds.Control ? null : limits.TryKeepObject(isBackedUp);
+        if (isFree || lane == LaneIds.Control)
+            return null;
+
+        // An array is its own bytes.
+        return message is ISystemMessage or byte[] ? null : limits.TryKeepObject(message, isBackedUp);
     }
 
     /// <inheritdoc/>
@@ -82,7 +87,7 @@ internal sealed class OverflowQueue(
             ? new(UnsentReason.QueueFull, "too many system messages already wait for this node")
             : limits.TryReserve(shared, isForced);
         var hasObject = record is { IsSystem: false, Message: not StoredMessage };
-        if (refusal is { Reason: UnsentReason.QueueFull } && hasObject && limits.TryExceedBudget() is { } waiting)
+        if (refusal is { Reason: UnsentReason.QueueFull } && hasObject && limits.TryExceedBudget(record.Message) is { } waiting)
         {
             shared = record with { Payload = [], Compressed = null, AsObject = waiting };
             refusal = limits.TryReserve(shared, isForced: true);

@@ -25,10 +25,7 @@ internal sealed class WaitingMemory(LocalNode local)
     // Replaced under the lock. It has the order in which its peers were added.
     private volatile WaitingMessages[] _silent = [];
     private long _givenUp;
-
-    // The limited objects, and what the process had allocated when the first of them began to wait.
-    private int _objects;
-    private long _allocatedBefore;
+    private long _objects;
 
     public SendMemory Budget => field ??= local.Services.Memory.Sending;
 
@@ -45,21 +42,12 @@ internal sealed class WaitingMemory(LocalNode local)
         }
     }
 
-    /// <summary>
-    /// Whether another object may wait for a peer that confirms nothing. The size of objects isn't known, and they may share
-    /// their parts. But together, they have added no more to the heap than all that was allocated since the first of them.
-    /// </summary>
-    public bool HasRoomForObject
+    /// <summary>What further <see cref="LimitedObjects"/> may take. The first one may be as large as any message.</summary>
+    public long RoomForObjects => Volatile.Read(ref _objects) switch
     {
-        get
-        {
-            lock (_lock)
-                return _objects == 0 || Allocated - _allocatedBefore < Budget.Limit / PartForObjects;
-        }
-    }
-
-    // A simulation must not depend on the rest of its process.
-    private long Allocated => local.Network.IsSimulated ? 0 : local.Services.Environment.Allocated();
+        0 => Budget.Limit / 2,
+        var used => (Budget.Limit / PartForObjects) - used,
+    };
 
     public bool IsSmall(long backlog) => backlog <= Budget.Limit / SmallPart;
 
@@ -93,16 +81,8 @@ internal sealed class WaitingMemory(LocalNode local)
         Budget.AddWaiting(-record.Size);
     }
 
-    /// <summary>Counts the objects that <see cref="HasRoomForObject"/> limits.</summary>
-    public void AddObjects(int count)
-    {
-        lock (_lock)
-        {
-            if (_objects == 0)
-                _allocatedBefore = Allocated;
-            _objects += count;
-        }
-    }
+    /// <summary>Counts the bytes of <see cref="LimitedObjects"/>.</summary>
+    public void AddObjects(long bytes) => Interlocked.Add(ref _objects, bytes);
 
     public void SetSilent(WaitingMessages peer, bool isSilent)
     {

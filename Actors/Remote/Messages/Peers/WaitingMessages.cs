@@ -12,8 +12,8 @@ namespace ActorUdp.Remote.Messages;
 /// <list type="bullet">
 /// <item><b>For a peer that confirms its backlog</b>, only a small part is bytes. The rest are objects, without a limit.</item>
 /// <item>
-/// <b>For any other peer</b>, messages are bytes within the budget. A limited number are objects: until a first process has
-/// answered, until it has named its formats, and beyond the budget while an answer may only be late.
+/// <b>For any other peer</b>, messages are bytes within the budget. Some are <see cref="LimitedObjects"/>: until a first process
+/// has answered, until it has named its formats, and beyond the budget while an answer may only be late.
 /// </item>
 /// </list>
 /// The limits cover the send queues, too, but only what is outside is counted here. The sender's turn counts system messages.
@@ -21,12 +21,13 @@ namespace ActorUdp.Remote.Messages;
 internal sealed class WaitingMessages(
     LocalNode local, KnownPeer peer, WaitingMemory memory, StoredMessages stored, DeadLetterLog deadLetters)
 {
-    // The size of an object isn't known. So records only keep theirs while less than this part of each limit is in use.
+    // An object may be many times as large as its bytes. So records only keep theirs below this part of each limit.
     private const int PartWithObjects = 64;
 
     private static readonly WaitingObject _unlimited = new();
     private static readonly WaitingObject _limited = new() { IsLimited = true };
 
+    private readonly LimitedObjects _limitedObjects = new(memory);
     private long _bytes;
     private long _shortBytes;
     private int _unpublished;
@@ -131,9 +132,10 @@ internal sealed class WaitingMessages(
         return null;
     }
 
-    /// <summary>Returns null if the next message must be serialized now.</summary>
+    /// <summary>Returns null if a message must be serialized now.</summary>
+    /// <param name="message">The message.</param>
     /// <param name="isBackedUp">Whether messages wait before the send queue of its lane.</param>
-    public WaitingObject? TryKeepObject(bool isBackedUp)
+    public WaitingObject? TryKeepObject(object message, bool isBackedUp)
     {
         var known = peer.Snapshot;
         if (known.UsesAkkaRemote)
@@ -141,15 +143,15 @@ internal sealed class WaitingMessages(
         if (ConfirmsBacklog)
             return isBackedUp && !memory.IsSmall(Bytes) && !HasOwnLimit ? _unlimited : null;
         if (known.Incarnation is null && !known.IsPortClosed && !HasOwnLimit)
-            return memory.HasRoomForObject ? _limited : null;
-        return isBackedUp && Objects > 0 ? TryExceedBudget() : null;
+            return TryAddObject(message);
+        return isBackedUp && Objects > 0 ? TryExceedBudget(message) : null;
     }
 
     /// <summary>Returns null if a message whose bytes don't fit into the budget can't wait as an object either.</summary>
-    public WaitingObject? TryExceedBudget() => HasOwnLimit || !MayAnswer ? null : TryAddObject();
+    public WaitingObject? TryExceedBudget(object message) => HasOwnLimit || !MayAnswer ? null : TryAddObject(message);
 
     /// <summary>Returns null if a message can't wait as an object until its format is known.</summary>
-    public WaitingObject? TryAwaitFormat() => IsSilent || !MayAnswer ? null : TryAddObject();
+    public WaitingObject? TryAwaitFormat(object message) => IsSilent || !MayAnswer ? null : TryAddObject(message);
 
     /// <summary>
     /// Called in each turn of the sender. A peer that has stopped needs a while to become silent, but confirms nothing.
@@ -238,11 +240,11 @@ internal sealed class WaitingMessages(
 
     private static long CountedSize(in OutboundWireRecord record) => Counts(record) ? record.Size : 0;
 
-    private WaitingObject? TryAddObject()
+    private WaitingObject? TryAddObject(object message)
     {
         if (ConfirmsBacklog)
             return _unlimited;
-        return memory.HasRoomForObject ? _limited : null;
+        return _limitedObjects.Admits(message) ? _limited : null;
     }
 
     private void CountObject(in OutboundWireRecord record, int count)
@@ -251,7 +253,7 @@ internal sealed class WaitingMessages(
             return;
         Interlocked.Add(ref _objects, count);
         if (waiting.IsLimited)
-            memory.AddObjects(count);
+            _limitedObjects.Count(count);
     }
 
     private void Count(long size, int sign)

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Akka.Dispatch.SysMsg;
 using Google.Protobuf;
 
 namespace ActorUdp.Remote.Messages;
@@ -72,13 +71,11 @@ internal sealed class MessageSender(
             return;
         }
 
-        // 4. Encode it, unless it can wait as an object. An array is its own bytes. A small message that needs no more steps
-        //    goes straight into the send queue.
+        // 4. Encode it, unless it can wait as an object. A small message that needs no more steps goes straight into the
+        //    send queue.
         var (message, sender, recipient, sequence) = outgoing;
         var isOnSideLane = _lanes.IsOnSideLane(peer, sequence);
-        var waiting = peer.OverflowQueue.TryKeepObject(outgoing.Lane);
-        if (waiting is not null && message is (ISystemMessage or byte[]))
-            waiting = null;
+        var waiting = peer.OverflowQueue.TryKeepObject(message, outgoing.Lane);
         var direct = isOnSideLane || waiting is not null ? null : DirectLane.For(peer, outgoing);
         if (message is IBufferMessage protobuf && direct is { } open
             && encoder.TrySendProtobuf(protobuf, outgoing.Serializer, sender, recipient, open, out var length))

@@ -116,7 +116,7 @@ internal sealed class TurnEncoder(SerializerRule rule, MessageEncoder encoder, S
 
     private EncodeResult AwaitFormat(in Outgoing outgoing, RemotePeer peer, ref OutboundWireRecord record, ref int size)
     {
-        if (peer.OverflowQueue.Limits.TryAwaitFormat() is { } allowed)
+        if (peer.OverflowQueue.Limits.TryAwaitFormat(outgoing.Message) is { } allowed)
         {
             record = record with { AsObject = allowed with { IsFormatKnown = record.AsObject!.IsFormatKnown } };
             return EncodeResult.AsRecord;

@@ -29,9 +29,6 @@ internal sealed record TransportEnvironment
     /// <summary>The memory that .NET may use, in bytes. A container limits it.</summary>
     public long Heap { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
-    /// <summary>How many bytes the process has allocated since its start.</summary>
-    public Func<long> Allocated { get; init; } = () => GC.GetTotalAllocatedBytes();
-
     /// <summary>Called before a buffer for messages is allocated. Specs throw exceptions there.</summary>
     public Action? BeforeAllocation { get; init; }
 
