@@ -41,15 +41,15 @@ internal sealed class Firewall
     public IPAddress? Nat { get; init; }
 
     /// <summary>
-    /// The TCP port on which the node sees the proxy of a service mesh; 0: none. A real one would affect other specs.
+    /// The TCP ports on which the node sees other programs, such as the proxy of a mesh. Real ones would affect other specs.
     /// </summary>
-    public int ProxyPort { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    public int[] ProxyPorts { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = [];
 
     /// <summary>Gets the datagrams that are dropped.</summary>
     public Action<ReadOnlySpan<byte>>? OnDropped { get; set; }
 
     /// <summary>The network of the node.</summary>
-    public FaultyNetwork Network => new() { Socket = Wrap, Names = Names, Listeners = port => port == ProxyPort };
+    public FaultyNetwork Network => new() { Socket = Wrap, Names = Names, Listeners = port => ProxyPorts.Contains(port) };
 
     /// <summary>How many UDP sockets the node has.</summary>
     public int OpenSockets => _sockets.Count(socket => !socket.IsDisposed);

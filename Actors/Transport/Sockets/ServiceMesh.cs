@@ -11,18 +11,21 @@ internal static class ServiceMesh
 {
     // The ports to which a mesh redirects a pod's outbound and inbound TCP. Istio's sidecar and ambient mode share them.
     // Sources: istio.io, "Application Requirements" and "Ztunnel traffic redirection"; linkerd.io, and the defaults of its proxy.
-    private static readonly (int Port, string Mesh)[] _proxies =
-        [(15001, "Istio"), (15006, "Istio"), (4140, "Linkerd"), (4143, "Linkerd")];
+    // A single one of them may belong to any program, such as another node.
+    private static readonly (string Name, int Outbound, int Inbound)[] _meshes =
+        [("Istio", 15001, 15006), ("Linkerd", 4140, 4143)];
 
     /// <summary>Describes the mesh; null if there is none.</summary>
     /// <param name="network">The network.</param>
     /// <param name="ownPorts">The TCP ports of this node.</param>
     public static string? Find(IDatagramNetwork network, params ReadOnlySpan<int> ownPorts)
     {
-        foreach (var (port, mesh) in _proxies)
+        foreach (var (name, outbound, inbound) in _meshes)
         {
-            if (!ownPorts.Contains(port) && network.HasTcpListener(port))
-                return $"a service mesh (a program listens on TCP port {port}, as the proxy of {mesh} does)";
+            if (ownPorts.ContainsAny(outbound, inbound))
+                continue;
+            if (network.HasTcpListener(outbound) && network.HasTcpListener(inbound))
+                return $"a service mesh (the TCP ports {outbound} and {inbound} are open, as with the proxy of {name})";
         }
         return null;
     }

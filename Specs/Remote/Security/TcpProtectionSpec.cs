@@ -12,7 +12,10 @@ namespace ActorUdp.Specs.Remote.Security;
 public sealed class TcpProtectionSpec : SettingsSpec
 {
     private const string PreferUdp = "actor-udp.path = prefer-udp\n";
-    private const int Istio = 15006, Linkerd = 4143;
+
+    private static int[] Istio => [15001, 15006];
+
+    private static int[] Linkerd => [4140, 4143];
 
     [Fact]
     public async Task An_adapter_of_the_application_sees_all_messages()
@@ -67,17 +70,17 @@ public sealed class TcpProtectionSpec : SettingsSpec
     }
 
     [Theory]
-    [InlineData(Istio, "", PathKind.Tcp)]
-    [InlineData(Linkerd, "actor-udp.tls.mode = use", PathKind.Tcp)]
-    [InlineData(Istio, "actor-udp.tls.mode = require", PathKind.Auto)]
-    [InlineData(Istio, PreferUdp, PathKind.PreferUdp)]
-    [InlineData(8080, "", PathKind.Auto)]
-    public void Behind_a_mesh_only_our_TLS_or_a_setting_allows_UDP(int port, string settings, PathKind path)
+    [InlineData(new[] { 15001, 15006 }, "", PathKind.Tcp)]
+    [InlineData(new[] { 4140, 4143 }, "actor-udp.tls.mode = use", PathKind.Tcp)]
+    [InlineData(new[] { 15001, 15006 }, "actor-udp.tls.mode = require", PathKind.Auto)]
+    [InlineData(new[] { 15001, 15006 }, PreferUdp, PathKind.PreferUdp)]
+    [InlineData(new[] { 15000, 15001, 15002, 4143 }, "", PathKind.Auto)]
+    public void Behind_a_mesh_only_our_TLS_or_a_setting_allows_UDP(int[] ports, string settings, PathKind path)
     {
         var secret = settings.Contains("mode", StringComparison.Ordinal) ? Write("a", Old) : "";
 
         var transport =
-            UdpTransport.Get(Start("a", Remoting.Udp, secret + settings, firewall: new() { ProxyPort = port }).System);
+            UdpTransport.Get(Start("a", Remoting.Udp, secret + settings, firewall: new() { ProxyPorts = ports }).System);
 
         Assert.Equal((path, path != PathKind.Tcp), (transport.Settings.Path, transport.Core.Listener.IsOpen));
     }
@@ -86,7 +89,7 @@ public sealed class TcpProtectionSpec : SettingsSpec
     public async Task So_it_is_for_channels()
     {
         var system = ActorSystem.Create("channels", Akka.Actor.Setup.ActorSystemSetup.Create(
-            BootstrapSetup.Create().WithConfig("akka.loglevel = OFF"), new Firewall { ProxyPort = Istio }.Setup));
+            BootstrapSetup.Create().WithConfig("akka.loglevel = OFF"), new Firewall { ProxyPorts = Istio }.Setup));
 
         var transport = UdpTransport.Get(system);
 
@@ -100,7 +103,7 @@ public sealed class TcpProtectionSpec : SettingsSpec
         using var server =
             ActorSystem.Create("server", $"akka.loglevel = OFF, actor-udp.hostname = \"unix:{Folder["node.sock"]}\"");
         using var client = ActorSystem.Create("client", Akka.Actor.Setup.ActorSystemSetup.Create(
-            BootstrapSetup.Create().WithConfig("akka.loglevel = OFF"), new Firewall { ProxyPort = Istio }.Setup));
+            BootstrapSetup.Create().WithConfig("akka.loglevel = OFF"), new Firewall { ProxyPorts = Istio }.Setup));
 
         var connected = UdpTransport.Get(client).ConnectAsync(UdpTransport.Get(server).LocalAddress);
 
@@ -113,7 +116,7 @@ public sealed class TcpProtectionSpec : SettingsSpec
     public void A_setting_that_needs_UDP_prevents_the_start(string setting)
     {
         var error = Assert.Throws<ConfigurationException>(
-            () => RemoteNode.Start("a", settings: setting, isClustered: true, firewall: new() { ProxyPort = Linkerd }));
+            () => RemoteNode.Start("a", settings: setting, isClustered: true, firewall: new() { ProxyPorts = Linkerd }));
 
         Assert.StartsWith(setting.Split(" = ")[0], error.Message, StringComparison.Ordinal);
         Assert.Contains(PreferUdp.Trim(), error.Message, StringComparison.Ordinal);
@@ -132,7 +135,7 @@ public sealed class TcpProtectionSpec : SettingsSpec
         var messages = NumberedMessages.BothWays(node, old);
         await node.HasPath(old.Address, RemotePath.Udp);
 
-        mesh.ProxyPort = Istio;
+        mesh.ProxyPorts = Istio;
         await (isDialed ? next.Reaches(node) : node.Reaches(next));
 
         Assert.Equal(RemotePath.Tcp, isDialed ? next.PathTo(node.Address) : node.PathTo(next.Address));
@@ -147,7 +150,7 @@ public sealed class TcpProtectionSpec : SettingsSpec
     {
         var mesh = new Firewall();
         RemoteNode node = Start("a", Remoting.Udp, firewall: mesh), other = Start("b", Remoting.Udp);
-        mesh.ProxyPort = Istio;
+        mesh.ProxyPorts = Istio;
         await node.Reaches(other);
         var link = Assert.Single(UdpTransport.Get(node.System).Core.Outbound);
 
@@ -163,8 +166,8 @@ public sealed class TcpProtectionSpec : SettingsSpec
     [InlineData(PreferUdp)]
     public async Task Nodes_with_and_without_UDP_work_together(string other)
     {
-        var inMesh = Start("a", Remoting.Udp, firewall: new() { ProxyPort = Istio });
-        var withUdp = Start("b", Remoting.Udp, other, firewall: new() { ProxyPort = other == "" ? 0 : Istio });
+        var inMesh = Start("a", Remoting.Udp, firewall: new() { ProxyPorts = Istio });
+        var withUdp = Start("b", Remoting.Udp, other, firewall: new() { ProxyPorts = other == "" ? [] : Istio });
 
         await Task.WhenAll(NumberedMessages.BothWays(inMesh, withUdp).Select(messages => messages.Stop()));
 
