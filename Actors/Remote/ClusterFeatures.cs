@@ -134,8 +134,8 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
             isOn ? new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true) : null);
         var failed = _failed = new(node.Local, cluster, HasEnded) { UsesShardsOrSingletons = () => _usesShardsOrSingletons };
         var members = AkkaProps.Create(
-            () => new ClusterPeers(node.Local.Log, node.Peers, node.Quarantines, node.TestLinks, failed));
-        _members = node.Local.System.SystemActorOf(OrdinaryDispatcher.For(members), "actor-udp-cluster");
+            () => new ClusterPeers(node.Local.Log, node.Peers, node.Quarantines, node.TestLinks, failed, node.Links.Undialable));
+        _members = node.Local.System.SystemActorOf(OrdinaryDispatcher.For(members), UndialableMembers.Recipient);
         if (_handOff is not null)
         {
             node.Local.System.SystemActorOf(
@@ -201,7 +201,13 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
     public void OnRemovedBy(PeerAddress name, AkkaUid uid) =>
         _members?.Tell(new ClusterPeers.RemovedBy(name, uid), ActorRefs.NoSender);
 
-    private bool HasEnded(Address member) => node.Statuses.StateOf(member, isUnreachable: true) == RemotePeerState.Ended;
+    private bool HasEnded(Address member)
+    {
+        // Such a member ends because it is downed.
+        if (AkkaAddresses.TryToPeer(member, out var name) && node.Links.Undialable.Contains(name))
+            return false;
+        return node.Statuses.StateOf(member, isUnreachable: true) == RemotePeerState.Ended;
+    }
 
     private bool IsConnectedOverAkkaRemote(Address other) =>
         node.Passive.IsOpen(other) || node.Peers.Find(other) is { Snapshot.UsesAkkaRemote: true };

@@ -7,7 +7,7 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal sealed class ConnectionProblems(
     LocalNode local, RemotePeers peers, PeerStatuses statuses, DepartedNodes departed,
-    OtherProtocols protocols, ClusterFeatures? cluster)
+    OtherProtocols protocols, UndialableMembers undialable, ClusterFeatures? cluster)
 {
     private bool WantsUdp => !local.Services.UsesOnlyTcp;
 
@@ -21,7 +21,7 @@ internal sealed class ConnectionProblems(
         RemotePeer[] nodes = [.. peers.Where(peer => !statuses.IsClient(peer) && !statuses.IsBypassed(peer))];
         var known = statuses.Of(nodes);
         Problem?[] all = [cluster?.MembershipProblem, .. OfTcp(known), .. OfAnswers(nodes, known), .. nodes.Select(OfThrottle)];
-        return all.OfType<Problem>();
+        return all.OfType<Problem>().Concat(undialable.Problems());
     }
 
     private static Problem? OfThrottle(RemotePeer peer) =>

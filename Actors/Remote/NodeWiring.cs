@@ -82,7 +82,7 @@ internal sealed class NodeWiring
         _tcp = new(local, Links.Questions, Links.Socket);
 
         // What the transport and Akka call.
-        var problems = new ConnectionProblems(local, Peers, Statuses, Departed, OtherProtocols, Cluster);
+        var problems = new ConnectionProblems(local, Peers, Statuses, Departed, OtherProtocols, Links.Undialable, Cluster);
         ForTransport = new(local, Peers, Links, _receiver, Encoder, Quarantines, Departed, Liveness, Cluster, problems);
         ForAkka = new(local)
         {

@@ -8,7 +8,8 @@ namespace ActorUdp.Remote.Members;
 /// others have removed it.
 /// </summary>
 internal sealed class ClusterPeers(
-    ILoggingAdapter log, RemotePeers peers, Quarantines quarantines, ITestLinks? tests, FailedMembers failed)
+    ILoggingAdapter log, RemotePeers peers, Quarantines quarantines, ITestLinks? tests, FailedMembers failed,
+    UndialableMembers undialable)
     : UntypedActor, IWithTimers
 {
     private static readonly TimeSpan _interval = TimeSpan.FromSeconds(5);
@@ -44,6 +45,9 @@ internal sealed class ClusterPeers(
                 break;
             case RemovedBy by:
                 OnRemovedBy(by);
+                break;
+            case UndialableMembers.Notice:
+                undialable.OnNotice(Sender.Path.Address);
                 break;
             case ClusterEvent.MemberRemoved removed:
                 OnRemoved(removed.Member.UniqueAddress);

@@ -18,10 +18,10 @@ public sealed record NodeProblem
 
     /// <summary>
     /// What it is about, as in the metric <c>actorudp.problems</c>. The values are <c>shut_down</c>, <c>not_running</c>,
-    /// <c>not_joined</c>, <c>port_closed</c>, <c>keys</c>, <c>feature_off</c>, <c>node_busy</c>, <c>node_missing</c>,
-    /// <c>member_lost</c>, <c>uses_tcp</c>, <c>batches_lost</c>, <c>udp_limited</c>, <c>messages_discarded</c>,
-    /// <c>actors_fail</c>, <c>requests_unanswered</c>, <c>requests_fail</c>, <c>backlog_grows</c>, <c>node_slow</c> and
-    /// <c>entity_hot</c>.
+    /// <c>not_joined</c>, <c>port_closed</c>, <c>keys</c>, <c>feature_off</c>, <c>not_dialable</c>, <c>node_busy</c>,
+    /// <c>node_missing</c>, <c>member_lost</c>, <c>uses_tcp</c>, <c>batches_lost</c>, <c>udp_limited</c>,
+    /// <c>messages_discarded</c>, <c>actors_fail</c>, <c>requests_unanswered</c>, <c>requests_fail</c>, <c>backlog_grows</c>,
+    /// <c>node_slow</c> and <c>entity_hot</c>.
     /// </summary>
     public required string Kind { get; init; }
 

@@ -49,6 +49,42 @@ public sealed class HiddenMemberSpec : NetworkSpec
     }
 
     [Fact]
+    public async Task Both_ends_list_it_as_a_problem_within_seconds()
+    {
+        Party[] members = [await Join("seed", Seed), await Join("hidden", Seed)];
+
+        await Network.Advance(S(5));
+
+        var problems = Array.ConvertAll(members, member => Assert.Single(NodeProblem.Of(member.System)));
+        Assert.All(problems, problem => Assert.Equal(("not_dialable", false), (problem.Kind, problem.IsBad)));
+        Assert.All(problems, problem => Assert.Contains("@hidden:9000", problem.Text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Two_with_the_names_of_closed_ports_are_not_reported_as_ended()
+    {
+        List<Party> members = [await Join("seed", Seed)];
+        foreach (var name in (string[])["b", "c"])
+        {
+            Network.CreateNode($"vacant-{name}");
+            await Network.Crash($"vacant-{name}");
+            members.Add(new(Network, name, claims: $"vacant-{name}", Seed));
+        }
+
+        for (var second = 0; second < 70; second++)
+        {
+            await Network.Advance(S(1));
+            var running = members.FindAll(member => !Cluster.Get(member.System).IsTerminated);
+            var untrue = running.Count == members.Count ? "has ended" : "crashed";
+            foreach (var problem in running.SelectMany(member => NodeProblem.Of(member.System)))
+                Assert.False(problem.Text.Contains(untrue, StringComparison.Ordinal), $"After {second} s: {problem.Text}");
+        }
+
+        Assert.Contains(members, member => Cluster.Get(member.System).IsTerminated);
+        Network.ReadReports();
+    }
+
+    [Fact]
     public async Task Its_next_process_joins_after_a_crash()
     {
         var seed = await Join("seed", Seed);

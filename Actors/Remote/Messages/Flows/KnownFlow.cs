@@ -1,3 +1,4 @@
+using System.Net;
 using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
@@ -9,13 +10,15 @@ namespace ActorUdp.Remote.Messages;
 /// Lets the link to an address use the flow of the process that is known to have it: the member, or the process that has last
 /// answered there. That is a second path for the same connection, so no message moves. Owned by the link's sender.
 /// </summary>
-internal sealed class KnownFlow(LocalNode local, IMembers? members, IPortChecker ports, OutboundLink link)
+internal sealed class KnownFlow(
+    LocalNode local, IMembers? members, UndialableMembers undialable, IPortChecker ports, OutboundLink link)
 {
     private const long WarnsAfter = 60 * MonotonicNanos.PerSecond;
 
     private readonly FlowRule _rule = new();
     private long _warnsAt = Deadline.Never;
-    private bool _isChecked;
+    private long _checksAt = long.MinValue;
+    private bool _hasWarned;
     private bool _wasSilent;
 
     /// <summary>When a decision may be due.</summary>
@@ -26,6 +29,9 @@ internal sealed class KnownFlow(LocalNode local, IMembers? members, IPortChecker
 
     /// <summary>Whether it is heard there, or may still be. Any thread.</summary>
     public bool IsHeard { get; private set; }
+
+    // Other members have neither its flow, nor the address from which it has connected.
+    private bool IsOnDetour => link.SecondPath.Flow is not null || (link.Route.State == RouteState.Udp && link.Socket.IsAtHint);
 
     public void OnTurn(MonotonicNanos now)
     {
@@ -85,32 +91,63 @@ internal sealed class KnownFlow(LocalNode local, IMembers? members, IPortChecker
         return uid == link.Connection.RemoteUid || members?.Contains(link.Peer, uid) == true;
     }
 
+    /// <summary>While a member is only reached on a detour, its address is checked.</summary>
     private void Report(long now)
     {
-        if (link.SecondPath.Flow is not null)
-        {
-            _warnsAt = Math.Min(_warnsAt, now + WarnsAfter);
-        }
-        else if (link.Route.Responds)
-        {
-            _warnsAt = Deadline.Never;
-            _isChecked = false;
-        }
-        if (_isChecked || now < _warnsAt || !link.Route.Responds)
+        if (!link.Route.Responds)
             return;
-        _isChecked = true;
-        if (members?.Contains(link.Peer, link.Connection.RemoteUid) == true)
-            _ = Task.Run(WarnUnlessOpenAsync);
+        if (!IsOnDetour)
+        {
+            Forget();
+            return;
+        }
+        _warnsAt = Math.Min(_warnsAt, now + WarnsAfter);
+        var uid = link.Connection.RemoteUid;
+        if (now < _checksAt || members?.Contains(link.Peer, uid) != true)
+            return;
+        _checksAt = Deadline.Never;
+        var hint = link.SecondPath.Flow is null ? link.Socket.EndPoint?.Address : null;
+        _ = Task.Run(() => CheckAsync(uid, hint));
     }
 
-    // Only UDP is asked while the flow is in use.
-    private async Task WarnUnlessOpenAsync()
+    // While the flow is in use, the route asks over UDP itself.
+    private async Task CheckAsync(ulong uid, IPAddress? hint)
     {
-        if (local.AllowsTcp && (await ports.RunAsync(link.Peer, accepted: static () => { }).ConfigureAwait(false)).Runs)
+        var isOpen = hint is not null && await link.Locator.RespondsAtNameAsync(hint, uid).ConfigureAwait(false);
+        if (!isOpen && local.AllowsTcp)
+            isOpen = (await ports.RunAsync(link.Peer, accepted: static () => { }).ConfigureAwait(false)).Runs;
+        link.Post(now => OnChecked(AkkaUid.In(uid), isOpen, now.Value));
+    }
+
+    private void OnChecked(AkkaUid uid, bool isOpen, long now)
+    {
+        if (isOpen)
+        {
+            undialable.Remove(link.Peer);
             return;
+        }
+        _checksAt = now + PeerRoute.ProbeInterval;
+
+        // A process that has ended meanwhile has closed ports, too.
+        if (link.IsRemoved || !IsOnDetour || !link.Route.Responds)
+            return;
+        undialable.Add(link.Peer, uid);
+
+        // The name of a new pod may need half a minute to resolve.
+        if (_hasWarned || now < _warnsAt)
+            return;
+        _hasWarned = true;
         local.Log.Warning(
-            "The member {Node} couldn't be dialed for a minute. Its messages use the connection that it has opened. Two such "
-                + "members can't reach each other, so check its firewall and its name ({Help}).",
+            "The member {Node} couldn't be dialed for a minute. It is only reached because it has connected to this node. Two "
+                + "such members can't reach each other, so check its firewall and its name ({Help}).",
             link.Peer.HostAndPort, Manual.At("docs/reference/network.md"));
+    }
+
+    private void Forget()
+    {
+        _warnsAt = Deadline.Never;
+        _checksAt = long.MinValue;
+        _hasWarned = false;
+        undialable.Remove(link.Peer);
     }
 }

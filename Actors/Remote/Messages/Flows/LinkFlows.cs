@@ -25,17 +25,19 @@ internal sealed class LinkFlows
     private readonly OutboundLink _link;
     private readonly RemotePeers _peers;
     private readonly FlowTable _table;
+    private readonly UndialableMembers _undialable;
     private readonly KnownFlow _known;
     private readonly ClaimRouter _router;
 
     public LinkFlows(
         OutboundLink link, LocalNode local, RemotePeers peers, FlowTable table, FlowMover mover, PassiveConnections passive,
-        IPortChecker ports, IMembers? members)
+        IPortChecker ports, IMembers? members, UndialableMembers undialable)
     {
         _link = link;
         _peers = peers;
         _table = table;
-        _known = new(local, members, ports, link);
+        _undialable = undialable;
+        _known = new(local, members, undialable, ports, link);
         _router = new(local, table, mover, passive, members, _known, link);
     }
 
@@ -47,6 +49,9 @@ internal sealed class LinkFlows
 
     /// <inheritdoc cref="IAkkaLink.IsHeardOnFlow"/>
     public bool IsHeard => _known.IsHeard;
+
+    /// <inheritdoc cref="UndialableMembers.MayRun"/>
+    public bool MayBeUndialable => _undialable.MayRun(_link);
 
     /// <inheritdoc cref="IAkkaLink.MayBeClient"/>
     /// <remarks>

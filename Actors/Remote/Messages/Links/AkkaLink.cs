@@ -68,7 +68,7 @@ internal sealed class AkkaLink(
 
     public bool MayBeClient => flows.MayBeClient;
 
-    public bool MayUseAkkaRemote => Link.Connection.RemoteUid == 0 && Array.Exists(Peers, passive.Reaches);
+    public bool MayRunWithoutUdpPort => MayUseAkkaRemote || flows.MayBeUndialable;
 
     public long NextTimeout => Math.Min(flows.NextTimeout, _closedPort.NextTimeout);
 
@@ -86,6 +86,8 @@ internal sealed class AkkaLink(
 
     /// <summary>The process that the link was last connected to.</summary>
     public AkkaUid Uid => AkkaUid.In(Link.Connection.RemoteUid);
+
+    private bool MayUseAkkaRemote => Link.Connection.RemoteUid == 0 && Array.Exists(Peers, passive.Reaches);
 
     // A process that was heard may only be paused, and a client never has an open port.
     private bool MayRun

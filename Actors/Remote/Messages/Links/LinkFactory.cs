@@ -17,12 +17,14 @@ internal sealed class LinkFactory(
 
     public AkkaSocket Socket { get; } = new(refs, akka);
 
+    public UndialableMembers Undialable { get; } = new(refs, members);
+
     /// <summary>The open questions whether a node has ActorUdp.</summary>
     public ConcurrentDictionary<string, AkkaSecondPath> Questions { get; } = new();
 
     public IAkkaLink NewAkkaLink(OutboundLink link)
     {
-        var linkFlows = new LinkFlows(link, refs.Local, peers, flows, mover, passive, ports, members);
+        var linkFlows = new LinkFlows(link, refs.Local, peers, flows, mover, passive, ports, members, Undialable);
         var ties = new LinkTies(link, refs.Local, associations);
         var dials = new FailedDials(link, refs.Local, associations, departed);
         return new AkkaLink(

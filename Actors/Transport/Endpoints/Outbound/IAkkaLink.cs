@@ -22,8 +22,8 @@ internal interface IAkkaLink
     /// <summary>Whether a process that claims the address is connected, and may never have had its port.</summary>
     bool MayBeClient { get; }
 
-    /// <summary>Whether the node has a connection to Akka's own remoting, and may lack ActorUdp. Any thread.</summary>
-    bool MayUseAkkaRemote { get; }
+    /// <summary>Whether the node may lack ActorUdp, or may be a member that can't be dialed. Any thread.</summary>
+    bool MayRunWithoutUdpPort { get; }
 
     /// <summary>When it needs a turn although nothing has happened, or <see cref="Deadline.Never"/>.</summary>
     long NextTimeout { get; }

@@ -152,7 +152,8 @@ internal sealed class OutboundLink : EndpointLink
     public MonotonicNanos PortClosedAt => new(Volatile.Read(ref _portClosedAt));
 
     /// <summary>Whether the peer's closed UDP port shows that its process has ended.</summary>
-    public bool HasEnded => AreDatagramsRefused && !IsOnlyDialer && !_dialing.NeedsTcp && AkkaLink?.MayUseAkkaRemote != true;
+    public bool HasEnded =>
+        AreDatagramsRefused && !IsOnlyDialer && !_dialing.NeedsTcp && AkkaLink?.MayRunWithoutUdpPort != true;
 
     /// <summary>
     /// When the port that the peer needs was last found closed, also if that is its TCP port. Null: it wasn't, or the peer has

@@ -130,6 +130,22 @@ internal sealed class PeerLocator(OutboundLink link, InboundLinks inbound, Liste
         return false;
     }
 
+    /// <summary>Whether a process responds at an address of its name. Not on the transport's thread.</summary>
+    /// <param name="current">Where it is known to respond.</param>
+    /// <param name="uid">The process.</param>
+    public async Task<bool> RespondsAtNameAsync(IPAddress current, ulong uid)
+    {
+        try
+        {
+            var (named, _) = await ResolveAsync(current, avoidsCurrent: false).ConfigureAwait(false);
+            return named.Address.Equals(current) || await ProbeAsync(named).ConfigureAwait(false) == uid;
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException)
+        {
+            return false;
+        }
+    }
+
     private static IPAddress HostOf(InboundLink dialer)
     {
         var address = ArrivalPath.EndPointOf(dialer.Path.Source).Address;

@@ -48,6 +48,9 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     /// <summary>The peer's last known address.</summary>
     public IPEndPoint? EndPoint { get; private set; }
 
+    /// <summary>Whether that is the address from which the peer has connected. Its name may lead elsewhere.</summary>
+    public bool IsAtHint { get; private set; }
+
     /// <summary>Whether the first lookup of the peer's host name hasn't ended.</summary>
     public bool AwaitsName { get; private set; }
 
@@ -417,6 +420,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
 
         // An address that has worked remains the peer's, also for its next process.
         _hint = isSame && _hint is null ? null : resolved.Hint;
+        IsAtHint = resolved.Hint is not null || (isSame && IsAtHint);
         if (_socket is not null && isSame && !MustReplaceSocket)
             return;
         var old = _own;
