@@ -16,6 +16,7 @@ internal sealed class KnownFlow(
     private const long WarnsAfter = 60 * MonotonicNanos.PerSecond;
 
     private readonly FlowRule _rule = new();
+    private ulong _uid;
     private long _warnsAt = Deadline.Never;
     private long _checksAt = long.MinValue;
     private bool _hasWarned;
@@ -96,13 +97,13 @@ internal sealed class KnownFlow(
     {
         if (!link.Route.Responds)
             return;
-        if (!IsOnDetour)
-        {
-            Forget();
-            return;
-        }
-        _warnsAt = Math.Min(_warnsAt, now + WarnsAfter);
         var uid = link.Connection.RemoteUid;
+        if (!IsOnDetour || uid != _uid)
+            Forget();
+        _uid = uid;
+        if (!IsOnDetour)
+            return;
+        _warnsAt = Math.Min(_warnsAt, now + WarnsAfter);
         if (now < _checksAt || members?.Contains(link.Peer, uid) != true)
             return;
         _checksAt = Deadline.Never;
