@@ -61,7 +61,7 @@ internal sealed class OverflowQueue(
             return null;
 
         // An array is its own bytes.
-        return message is ISystemMessage or byte[] ? null : limits.TryKeepObject(message, isBackedUp);
+        return message is (ISystemMessage or byte[]) ? null : limits.TryKeepObject(message, isBackedUp);
     }
 
     /// <inheritdoc/>
