@@ -108,7 +108,9 @@ internal sealed class KnownFlow(
             return;
         _checksAt = Deadline.Never;
         var hint = link.SecondPath.Flow is null ? link.Socket.EndPoint?.Address : null;
-        _ = Task.Run(() => CheckAsync(uid, hint));
+
+        // Not with Task.Run, because a simulation's time would pass meanwhile.
+        new OrderedCalls(local.Messages.Execute).Add(() => _ = CheckAsync(uid, hint));
     }
 
     // While the flow is in use, the route asks over UDP itself.
