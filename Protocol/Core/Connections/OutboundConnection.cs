@@ -430,6 +430,18 @@ internal sealed partial class OutboundConnection
             _session!.RequestPing();
     }
 
+    /// <summary>Whether the peer has been heard since a time. If not, it is asked, unless it owes an answer already.</summary>
+    /// <param name="since">The time in nanoseconds.</param>
+    public bool HasAnsweredOrAsk(long since)
+    {
+        if (_heardAt >= since)
+            return true;
+        if (_session is { UnansweredSince: Deadline.Never })
+            Ping();
+        RequestImmediateAck();
+        return false;
+    }
+
     /// <summary>Whether there is no connection, the peer's port has refused, or its response is long overdue.</summary>
     /// <param name="now">The current time.</param>
     public bool IsOverdue(MonotonicNanos now) =>

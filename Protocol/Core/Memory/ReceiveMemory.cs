@@ -167,6 +167,7 @@ internal sealed class ReceiveMemory(long windows, long messages, long largest, S
             {
                 _inReserve = null;
                 sending.Lent = 0;
+                sending.IsLentAwaited = false;
                 Volatile.Write(ref _reserved, 0);
             }
             foreach (var lane in _requests)
@@ -189,6 +190,7 @@ internal sealed class ReceiveMemory(long windows, long messages, long largest, S
             if (sending.Used > sending.Limit && !_isOverdue)
                 return false;
             Volatile.Write(ref _reserved, length);
+            sending.IsLentAwaited = false;
         }
         Admit(lane, length);
         EndRequest(lane);
@@ -201,6 +203,7 @@ internal sealed class ReceiveMemory(long windows, long messages, long largest, S
             return false;
         _waitsSince = Deadline.Never;
         _isOverdue = false;
+        sending.IsLentAwaited = true;
         sending.Lent = lane.Wanted;
         _inReserve = lane;
         return true;

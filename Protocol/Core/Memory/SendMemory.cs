@@ -19,6 +19,7 @@ internal sealed class SendMemory(long limit, Action? beforeAllocation)
     private long _waiting;
     private long _lent;
     private volatile bool _hasSilentPeers;
+    private volatile bool _isLentAwaited;
 
     public long Limit => limit;
 
@@ -33,6 +34,13 @@ internal sealed class SendMemory(long limit, Action? beforeAllocation)
     {
         get => Volatile.Read(ref _lent);
         set => Volatile.Write(ref _lent, value);
+    }
+
+    /// <summary>Whether that message still waits for its memory.</summary>
+    public bool IsLentAwaited
+    {
+        get => _isLentAwaited;
+        set => _isLentAwaited = value;
     }
 
     /// <summary>Whether some peers may still give way.</summary>
@@ -50,10 +58,19 @@ internal sealed class SendMemory(long limit, Action? beforeAllocation)
     public long InReserve => Used - (limit - _reserve);
 
     /// <summary>Whether a lane must be nearly empty to take another message.</summary>
-    public bool AreQueuesFull => Queued >= limit / 4;
+    public bool AreQueuesFull => !FitsIntoQueues(1);
+
+    /// <summary>Whether at most a quarter is in use.</summary>
+    public bool IsRoomy => Used <= limit / 4;
+
+    /// <summary>Whether less than a quarter is left beside the reserve.</summary>
+    public bool IsTight => !Admits(limit / 4);
 
     /// <summary>Whether lanes may keep buffers for reuse.</summary>
     public bool KeepsSpares => Queued < limit / 8;
+
+    /// <summary>Whether the send queues stay within their part if they get a message.</summary>
+    public bool FitsIntoQueues(long size) => Queued + size <= limit / 4;
 
     /// <summary>Whether a message fits, and no silent peer has to give way for it.</summary>
     public bool HasRoomFor(long size) => InReserve + size <= _reserve / 2;
@@ -81,6 +98,19 @@ internal sealed class SendMemory(long limit, Action? beforeAllocation)
 
         // A peer that has just stopped still seems to answer. It leaves as much as it has, so something always remains.
         return size <= free && own <= free;
+    }
+
+    /// <summary>
+    /// Whether a message for a peer without a backlog fits. Peers that have just stopped look the same, so only one of them may
+    /// cross the limit. That leaves room for those that have answered since the memory has become short.
+    /// </summary>
+    public bool AdmitsSingle(long size, bool hasAnswered)
+    {
+        if (size > limit)
+            return false;
+        if (!hasAnswered)
+            return Used <= limit && IsWithinMargin(size);
+        return IsWithinMargin(size - _reserve - (IsLentAwaited ? Lent : 0));
     }
 
     public void AddQueued(long bytes) => Interlocked.Add(ref _queued, bytes);

@@ -107,6 +107,50 @@ public sealed class MemoryLimitsSpec : HeapNodesSpec
     }
 
     [Fact]
+    public async Task Large_messages_for_nodes_that_have_just_stopped_give_way_too()
+    {
+        const int Heap = 16 * MiB;
+        const string Settings = $"{UdpOnly}actor-udp.unreachable-timeout = 1 m";
+        var a = Start(Settings, new() { Heap = Heap });
+        var firewalls = Enumerable.Range(0, 4).Select(_ => new Firewall()).ToArray();
+        var stopped = Array.ConvertAll(firewalls, firewall => Start(Settings, new() { Network = firewall.Network }));
+        var healthy = Start(Settings);
+        var probe = healthy.Probe("store");
+        await Task.WhenAll(stopped.Append(healthy).Select(node => a.Reaches(node)));
+        Array.ForEach(firewalls, firewall => firewall.IsClosed = true);
+
+        // An empty lane would take each of them.
+        var stores = Array.ConvertAll(stopped, node => (UdpActorRef)a.Provider.ResolveActorRef($"{node.Address}/user/store"));
+        for (var i = 0; i < 12; i++)
+            stores[i % stores.Length].Tell(new byte[Heap / 10]);
+        await Eventually.Holds(() => stores.All(store => store.Peer.OverflowQueue.Limits.IsSilent), () => "A node isn't silent.");
+        BudgetOf(a).Sending.Lent = Heap / 4;
+        await Eventually.Holds(() => BudgetOf(a).Sending.HasRoomFor(0), () => "The send queues keep the memory.");
+        a.Provider.ResolveActorRef($"{healthy.Address}/system/store").Tell(new byte[Heap / 8]);
+
+        await probe.ExpectMsgAsync<byte[]>(TimeLimit);
+    }
+
+    [Fact]
+    public async Task An_idle_node_that_answers_gets_a_large_message_although_others_have_filled_the_budget()
+    {
+        const int Heap = 16 * MiB;
+        var a = Start(UdpOnly, new() { Heap = Heap });
+        var healthy = Start(UdpOnly);
+        var probe = healthy.Probe("store");
+        await a.Reaches(healthy);
+        var store = (UdpActorRef)a.Provider.ResolveActorRef($"{healthy.Address}/system/store");
+
+        // As if many nodes had just stopped, and none of them were known to be silent.
+        BudgetOf(a).Sending.AddWaiting(Heap / 2);
+        var since = NodeWiring.Of(a.System)!.Peers.Memory.CheckShortage();
+        await Eventually.Holds(() => store.Peer.OverflowQueue.Limits.HeardAt >= since, () => "The node isn't asked.");
+        store.Tell(new byte[Heap / 8]);
+
+        await probe.ExpectMsgAsync<byte[]>(TimeLimit);
+    }
+
+    [Fact]
     public async Task A_small_receiver_gets_large_messages_for_many_actors_and_refuses_what_never_fits()
     {
         const int Heap = 8 * MiB;

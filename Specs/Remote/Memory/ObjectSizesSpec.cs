@@ -24,9 +24,9 @@ public sealed class ObjectSizesSpec
     {
         var bytes = new byte[Size];
 
-        Assert.True(_sizes.TryAdd(shape(bytes), 2 * Size) && _sizes.TryAdd(shape(bytes), Size / 2));
+        var both = Add(shape(bytes), 2 * Size) + Add(shape(bytes), Size / 2);
 
-        Assert.InRange(_sizes.Bytes, Size, Size + 4_000);
+        Assert.InRange(both!.Value, Size, Size + 4_000);
     }
 
     [Fact]
@@ -34,18 +34,21 @@ public sealed class ObjectSizesSpec
     {
         var bytes = new byte[Size];
 
-        Assert.False(_sizes.TryAdd((bytes, 1), Size / 2) || _sizes.TryAdd((bytes, 2), Size / 2));
+        Assert.Null(Add((bytes, 1), Size / 2));
+        Assert.Null(_sizes.TryAdd((bytes, 2), long.MaxValue, _ => false));
 
-        Assert.Equal(0, _sizes.Bytes);
+        Assert.InRange(Add((bytes, 3), long.MaxValue)!.Value, Size, Size + 4_000);
     }
 
     [Fact]
     public void A_long_chain_needs_no_stack()
     {
-        Assert.True(_sizes.TryAdd(new LinkedList<int>(Enumerable.Range(0, Size)), long.MaxValue));
+        var size = Add(new LinkedList<int>(Enumerable.Range(0, Size)), long.MaxValue);
 
-        Assert.InRange(_sizes.Bytes, 40L * Size, 100L * Size);
+        Assert.InRange(size!.Value, 40L * Size, 100L * Size);
     }
+
+    private long? Add(object message, long limit) => _sizes.TryAdd(message, limit, _ => true);
 
     private sealed class Failure(byte[] bytes) : Exception
     {

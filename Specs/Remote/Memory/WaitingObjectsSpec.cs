@@ -3,7 +3,7 @@ using ActorUdp.Remote.Messages;
 
 namespace ActorUdp.Specs.Remote;
 
-/// <summary>A backlog beyond the budget waits as objects. For a node that confirms it, there is no limit.</summary>
+/// <summary>A long backlog waits as objects. For a node that confirms it, there is no limit.</summary>
 public sealed class WaitingObjectsSpec : HeapNodesSpec
 {
     private const int Heap = 8 << 20;
@@ -50,12 +50,12 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
     }
 
     [Fact]
-    public async Task A_silent_node_gets_no_objects_beyond_an_eighth_of_the_heap()
+    public async Task A_silent_node_gets_no_objects_beyond_the_budget()
     {
         var probe = _late.Probe("store");
         var store = await Stall();
 
-        store.Tell(new Page(-1, new('x', Heap / 16)));
+        store.Tell(new Page(-1, new('x', Heap / 8)));
         _firewall.IsClosed = false;
 
         await Arrive(probe, Messages);
@@ -72,7 +72,10 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
             store.Tell(new Page(number, new('x', Size)));
 
         await Eventually.Holds(() => _deadLetters.Count >= Messages / 2, () => $"It has refused {_deadLetters.Count}.");
-        Assert.InRange(store.Peer.OverflowQueue.Limits.Objects, 1, Heap / 8 / (2 * Size));
+        var objects = store.Peer.OverflowQueue.Limits.Objects;
+        var asBytes = Messages - _deadLetters.Count - objects;
+        Assert.InRange(objects, 1, Messages);
+        Assert.InRange(((2L * objects) + asBytes) * Size, Heap / 4, Heap / 2);
     }
 
     [Fact]

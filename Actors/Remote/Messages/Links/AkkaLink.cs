@@ -421,6 +421,8 @@ internal sealed class AkkaLink(
         var isSilent = Link.Route.State != RouteState.AkkaRemote && !peer.Snapshot.IsFirstDial && Link.Connection.IsOverdue(now);
         queue.Limits.IsSilent = isSilent;
         queue.Limits.NoteConfirmed(Link.Connection);
+        if (peers.Memory.CheckShortage() is { } shortSince)
+            Link.Connection.HasAnsweredOrAsk(shortSince);
         if (!isSilent || peers.Memory.Missing == 0)
             return;
         if (!queue.Limits.MayAnswer || peers.Memory.IsNextToGiveWay(queue.Limits))

@@ -102,10 +102,23 @@ internal sealed class BacklogWriter(LocalNode local, KnownPeer peer, OverflowQue
             if (hasRoom || (mustProgress && i == 0))
             {
                 var whole = Limits.Restore(waiting.Message);
-                waiting = waiting with { Message = encode is null || whole.Payload is null ? whole : encode(whole) };
+                waiting = waiting with { Message = encode is null || whole.Payload is null ? whole : Encoded(whole, encode) };
                 bytes += waiting.Message.Size;
             }
             yield return waiting;
+        }
+    }
+
+    private OutboundWireRecord Encoded(in OutboundWireRecord record, Func<OutboundWireRecord, OutboundWireRecord> encode)
+    {
+        try
+        {
+            return encode(record);
+        }
+        catch (OutOfMemoryException e)
+        {
+            // The lane is paused until all its records have returned.
+            return Limits.Lose(record, WaitingMessages.NoMemory(e));
         }
     }
 

@@ -6,7 +6,7 @@ namespace ActorUdp.Remote.Messages;
 
 /// <summary>
 /// Estimates the memory that some messages keep alive. A part that they share counts once. It only reads fields, so it calls no
-/// code of the application. Not thread-safe.
+/// code of the application. Thread-safe.
 /// </summary>
 internal sealed class ObjectSizes
 {
@@ -18,29 +18,31 @@ internal sealed class ObjectSizes
 
     private static readonly ConcurrentDictionary<Type, Layout> _layouts = new();
 
+    private readonly Lock _lock = new();
     private readonly HashSet<object> _counted = new(ReferenceEqualityComparer.Instance);
 
-    public long Bytes { get; private set; }
-
     /// <summary>Counts a message, and keeps it alive.</summary>
-    /// <returns>False if it would add more than a limit in bytes. Nothing is counted then.</returns>
-    public bool TryAdd(object message, long limit)
+    /// <param name="message">The message.</param>
+    /// <param name="limit">The most that it may add, in bytes.</param>
+    /// <param name="fits">Has the last word about what it adds.</param>
+    /// <returns>The bytes that it adds; null if they are too many. Nothing is counted then.</returns>
+    public long? TryAdd(object message, long limit, Func<long, bool> fits)
     {
-        List<object> added = [];
-        try
+        lock (_lock)
         {
-            if (Measure(message, limit, added) is { } bytes)
+            List<object> added = [];
+            try
             {
-                Bytes += bytes;
-                return true;
+                if (Measure(message, limit, added) is { } bytes && fits(bytes))
+                    return bytes;
             }
+            catch (Exception e) when (e is TypeLoadException or IOException or TypeInitializationException)
+            {
+                // The type of a field isn't installed. The serializer may not need that field.
+            }
+            _counted.ExceptWith(added);
+            return null;
         }
-        catch (Exception e) when (e is TypeLoadException or IOException or TypeInitializationException)
-        {
-            // The type of a field isn't installed. The serializer may not need that field.
-        }
-        _counted.ExceptWith(added);
-        return false;
     }
 
     // They lead to the whole actor system, or to the runtime.

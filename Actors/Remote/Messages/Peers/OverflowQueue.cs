@@ -87,7 +87,7 @@ internal sealed class OverflowQueue(
             ? new(UnsentReason.QueueFull, "too many system messages already wait for this node")
             : limits.TryReserve(shared, isForced);
         var hasObject = record is { IsSystem: false, Message: not StoredMessage };
-        if (refusal is { Reason: UnsentReason.QueueFull } && hasObject && limits.TryExceedBudget(record.Message) is { } waiting)
+        if (refusal is { Reason: UnsentReason.QueueFull } && hasObject && limits.TryAvoidBytes(record.Message) is { } waiting)
         {
             shared = record with { Payload = [], Compressed = null, AsObject = waiting };
             refusal = limits.TryReserve(shared, isForced: true);
@@ -266,7 +266,7 @@ internal sealed class OverflowQueue(
         {
             return isAdmitted == false && Drop(waiting, Rejection.AskerEnded);
         }
-        if (record.AsObject is not null)
+        if (record.AsObject is not null || AwaitsAnswer(waiting))
             return false;
         switch (WireRecordWriter.Send(record, waiting.Lane, known))
         {
@@ -310,6 +310,12 @@ internal sealed class OverflowQueue(
     // A part of a checkpoint stays, because the same process may answer again.
     private static bool IsExpendable(in Waiting<OutboundWireRecord> waiting) =>
         waiting is { Lane: not LaneIds.Control, Message: { IsSystem: false, Checkpoint: null } };
+
+    private bool AwaitsAnswer(in Waiting<OutboundWireRecord> waiting)
+    {
+        var isLimited = waiting.Lane != LaneIds.Control && limits.NeedsAnswer(waiting.Message.Size);
+        return isLimited && !peer.Snapshot.Link!.Connection.HasAnsweredOrAsk(waiting.Since);
+    }
 
     /// <summary>Whether nobody waits for the answer to a request that DotNetty would have dropped.</summary>
     private bool IsAbandoned(in Waiting<OutboundWireRecord> waiting) =>

@@ -14,7 +14,7 @@ internal sealed class RemotePeers(LocalNode local, DepartedNodes departed, DeadL
 
     public int Count => _peers.Count + _flows.Count;
 
-    public WaitingMemory Memory { get; } = new(local);
+    public WaitingMemory Memory => field ?? LazyInitializer.EnsureInitialized(ref field, () => new(local, WakeAll));
 
     public SerializerTurns Turns { get; } = new();
 
@@ -68,6 +68,12 @@ internal sealed class RemotePeers(LocalNode local, DepartedNodes departed, DeadL
     public IEnumerator<RemotePeer> GetEnumerator() => _peers.Values.Concat(_flows.Keys).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    private void WakeAll()
+    {
+        foreach (var peer in this)
+            peer.Wake();
+    }
 
     private RemotePeer Create(Address address, Introducer? introducer, PeerProcess? process)
     {

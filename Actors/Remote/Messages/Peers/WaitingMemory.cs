@@ -9,7 +9,9 @@ namespace ActorUdp.Remote.Messages;
 /// Silent peers give way to the others: one after the other, in the order in which they have become silent. A few messages always
 /// stay, because an answer may only be late.
 /// </remarks>
-internal sealed class WaitingMemory(LocalNode local)
+/// <param name="local">This node.</param>
+/// <param name="wakeAll">Gives the sender of each peer a turn.</param>
+internal sealed class WaitingMemory(LocalNode local, Action wakeAll)
 {
     // Giving up a connection's messages must free at least this part of what is missing.
     private const int WorthwhilePart = 32;
@@ -17,15 +19,14 @@ internal sealed class WaitingMemory(LocalNode local)
     // Up to this part of the budget, a backlog is too small to matter.
     private const int SmallPart = 256;
 
-    // The limited objects may take this part of the budget, in addition to it.
-    private const int PartForObjects = 4;
+    private const long NoShortage = long.MaxValue;
 
     private readonly Lock _lock = new();
 
     // Replaced under the lock. It has the order in which its peers were added.
     private volatile WaitingMessages[] _silent = [];
     private long _givenUp;
-    private long _objects;
+    private long _shortSince = NoShortage;
 
     public SendMemory Budget => field ??= local.Services.Memory.Sending;
 
@@ -42,12 +43,25 @@ internal sealed class WaitingMemory(LocalNode local)
         }
     }
 
-    /// <summary>What further <see cref="LimitedObjects"/> may take. The first one may be as large as any message.</summary>
-    public long RoomForObjects => Volatile.Read(ref _objects) switch
+    /// <summary>
+    /// Returns since when more than half of the budget has been needed; null if it isn't. All peers are then asked, so that the
+    /// last memory can go to those that answer.
+    /// </summary>
+    public long? CheckShortage()
     {
-        0 => Budget.Limit / 2,
-        var used => (Budget.Limit / PartForObjects) - used,
-    };
+        var since = Volatile.Read(ref _shortSince);
+        var isShort = since == NoShortage ? Budget.Used > Budget.Limit / 2 : !Budget.IsRoomy;
+        if (isShort && since == NoShortage)
+        {
+            Volatile.Write(ref _shortSince, since = local.Clock.Now.Value);
+            wakeAll();
+        }
+        else if (!isShort && since != NoShortage)
+        {
+            Volatile.Write(ref _shortSince, NoShortage);
+        }
+        return isShort ? since : null;
+    }
 
     public bool IsSmall(long backlog) => backlog <= Budget.Limit / SmallPart;
 
@@ -57,10 +71,24 @@ internal sealed class WaitingMemory(LocalNode local)
     /// <summary>Whether memory is missing, and giving up so many bytes would help.</summary>
     public bool IsMuchOfMissing(long bytes) => Missing > 0 && bytes >= Missing / WorthwhilePart;
 
+    /// <summary>Whether a message may wait for a peer, in whichever form.</summary>
+    public bool Admits(long size, WaitingMessages peer)
+    {
+        if (Budget.Admits(size) || (peer.MayAnswer && HasRoomForFew(size, peer)))
+            return true;
+        if (peer.IsSilent)
+            return false;
+        if (IsSmall(peer.AllBytes) && Budget.AdmitsSingle(size, hasAnswered: peer.HeardAt >= Volatile.Read(ref _shortSince)))
+            return true;
+        return Budget.AdmitsBefore(size, peer.AllBytes, _silent.Sum(static silent => silent.AllBytes));
+    }
+
     /// <summary>Counts a message that begins to wait for a peer.</summary>
     /// <returns>Why it can't wait; null if it can.</returns>
     public Rejection? TryReserve(in OutboundWireRecord record, WaitingMessages peer, bool isForced)
     {
+        CheckShortage();
+
         // Under the lock, so that large messages of several threads don't all get the same memory.
         lock (_lock)
         {
@@ -80,9 +108,6 @@ internal sealed class WaitingMemory(LocalNode local)
         Budget.Shared.Remove(record.Payload);
         Budget.AddWaiting(-record.Size);
     }
-
-    /// <summary>Counts the bytes of <see cref="LimitedObjects"/>.</summary>
-    public void AddObjects(long bytes) => Interlocked.Add(ref _objects, bytes);
 
     public void SetSilent(WaitingMessages peer, bool isSilent)
     {
@@ -104,13 +129,6 @@ internal sealed class WaitingMemory(LocalNode local)
         // Large messages take no room from short ones, which always get as much as a lane.
         var backlog = size + (size <= ByteLog.LeastCapacity ? peer.ShortBytes : peer.Bytes);
         return backlog <= ByteLog.LeastCapacity || (IsSmall(backlog) && Budget.IsWithinMargin(size - Budget.Lent));
-    }
-
-    private bool Admits(long size, WaitingMessages peer)
-    {
-        if (Budget.Admits(size) || (peer.MayAnswer && HasRoomForFew(size, peer)))
-            return true;
-        return !peer.IsSilent && Budget.AdmitsBefore(size, peer.AllBytes, _silent.Sum(static silent => silent.AllBytes));
     }
 
     private Rejection RefusalOf(long size)

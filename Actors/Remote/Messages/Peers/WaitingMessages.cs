@@ -10,10 +10,10 @@ namespace ActorUdp.Remote.Messages;
 /// </summary>
 /// <remarks>
 /// <list type="bullet">
-/// <item><b>For a peer that confirms its backlog</b>, only a small part is bytes. The rest are objects, without a limit.</item>
+/// <item><b>For a peer that confirms its backlog</b>, only a small part is bytes. The rest are objects, and don't count.</item>
 /// <item>
-/// <b>For any other peer</b>, messages are bytes within the budget. Some are <see cref="LimitedObjects"/>: until a first process
-/// has answered, until it has named its formats, and beyond the budget while an answer may only be late.
+/// <b>For any other peer</b>, each message counts towards the budget. It is an object if its process or its format isn't known
+/// yet. It is also one in the last part of the budget, because objects may share their parts. Otherwise, it is bytes.
 /// </item>
 /// </list>
 /// The limits cover the send queues, too, but only what is outside is counted here. The sender's turn counts system messages.
@@ -24,10 +24,10 @@ internal sealed class WaitingMessages(
     // An object may be many times as large as its bytes. So records only keep theirs below this part of each limit.
     private const int PartWithObjects = 64;
 
-    private static readonly WaitingObject _unlimited = new();
-    private static readonly WaitingObject _limited = new() { IsLimited = true };
+    private static readonly WaitingObject _uncounted = new();
 
-    private readonly LimitedObjects _limitedObjects = new(memory);
+    // The parts of the objects that count. It keeps them alive, so it ends when one of them leaves.
+    private volatile ObjectSizes? _sizes;
     private long _bytes;
     private long _shortBytes;
     private int _unpublished;
@@ -62,6 +62,9 @@ internal sealed class WaitingMessages(
             _isSilent = value;
         }
     }
+
+    /// <summary>When the peer was last heard, in nanoseconds.</summary>
+    public long HeardAt => peer.Snapshot.Link?.Connection.Heard.At.Value ?? PeerSnapshot.Never;
 
     /// <summary>How many messages are objects.</summary>
     public int Objects => Volatile.Read(ref _objects);
@@ -101,7 +104,13 @@ internal sealed class WaitingMessages(
 
     /// <summary>Whether a message is well within all limits, so that it needs no <see cref="TryReserve"/>.</summary>
     public bool HasRoomFor(int size, OutboundConnection connection) =>
-        Bytes + connection.Memory.Bytes + size <= Limit && memory.Budget.HasRoomFor(size);
+        Bytes + connection.Memory.Bytes + size <= Limit && memory.Budget.HasRoomFor(size) && !NeedsAnswer(size);
+
+    /// <summary>
+    /// Whether a message may only enter a send queue when its peer has answered. It can't be given up there, so peers that have
+    /// just stopped would keep the memory that others need.
+    /// </summary>
+    public bool NeedsAnswer(long size) => size > ByteLog.LeastCapacity && !memory.Budget.FitsIntoQueues(size);
 
     /// <summary>Returns a record that shares its payload with the last one that began to wait, if they are equal.</summary>
     public OutboundWireRecord Share(in OutboundWireRecord record)
@@ -121,6 +130,9 @@ internal sealed class WaitingMessages(
         if (!Counts(record))
             return null;
         var size = record.Size;
+
+        // An object was admitted when its size was estimated.
+        isForced |= record.AsObject is not null;
         if (!isForced && ExceedsOwnLimit(size))
         {
             var text = $"{SettingUnits.Format(Limit)} of messages already wait for this node (actor-udp.send-queue.overflow)";
@@ -139,16 +151,16 @@ internal sealed class WaitingMessages(
     {
         var known = peer.Snapshot;
         if (known.UsesAkkaRemote)
-            return _unlimited;
+            return _uncounted;
         if (ConfirmsBacklog)
-            return isBackedUp && !memory.IsSmall(Bytes) && !HasOwnLimit ? _unlimited : null;
-        if (known.Incarnation is null && !known.IsPortClosed && !HasOwnLimit)
+            return isBackedUp && !memory.IsSmall(Bytes) && !HasOwnLimit ? _uncounted : null;
+        if (known is { Incarnation: null, IsPortClosed: false } && memory.Budget.IsRoomy && !HasOwnLimit)
             return TryAddObject(message);
-        return isBackedUp && Objects > 0 ? TryExceedBudget(message) : null;
+        return isBackedUp && memory.Budget.IsTight ? TryAvoidBytes(message) : null;
     }
 
-    /// <summary>Returns null if a message whose bytes don't fit into the budget can't wait as an object either.</summary>
-    public WaitingObject? TryExceedBudget(object message) => HasOwnLimit || !MayAnswer ? null : TryAddObject(message);
+    /// <summary>Returns null if a message whose bytes may not fit into the budget can't wait as an object either.</summary>
+    public WaitingObject? TryAvoidBytes(object message) => HasOwnLimit || !MayAnswer ? null : TryAddObject(message);
 
     /// <summary>Returns null if a message can't wait as an object until its format is known.</summary>
     public WaitingObject? TryAwaitFormat(object message) => IsSilent || !MayAnswer ? null : TryAddObject(message);
@@ -168,6 +180,8 @@ internal sealed class WaitingMessages(
     public void Release(in OutboundWireRecord record)
     {
         CountObject(record, -1);
+        if (record.AsObject is { Size: not null })
+            _sizes = null;
         if (!Counts(record))
             return;
         Count(record.Size, sign: -1);
@@ -191,8 +205,14 @@ internal sealed class WaitingMessages(
     {
         if (stored.TryRestore(record, out var message) is not { } failure)
             return record with { Message = message };
-        local.Counters.Count(UnsentReason.NotSerializable);
-        Publish(message, record, Rejection.NotSerializable(failure));
+        return Lose(record with { Message = message }, Rejection.NotSerializable(failure));
+    }
+
+    /// <summary>Makes a dead letter of a record that doesn't wait, and returns it without a payload.</summary>
+    public OutboundWireRecord Lose(in OutboundWireRecord record, Rejection why)
+    {
+        local.Counters.Count(why.Reason);
+        Publish(record.Message, record, why);
         return new() { Kind = record.Kind, Checkpoint = record.Checkpoint };
     }
 
@@ -236,24 +256,24 @@ internal sealed class WaitingMessages(
 
     // Each message has at most one marker or latch for each lane.
     private static bool Counts(in OutboundWireRecord record) =>
-        record is { HasMessage: true, IsSystem: false, AsObject: null, Payload: not null };
+        record is { HasMessage: true, IsSystem: false, AsObject: not { Size: null }, Payload: not null };
 
     private static long CountedSize(in OutboundWireRecord record) => Counts(record) ? record.Size : 0;
 
     private WaitingObject? TryAddObject(object message)
     {
         if (ConfirmsBacklog)
-            return _unlimited;
-        return _limitedObjects.Admits(message) ? _limited : null;
+            return _uncounted;
+        var sizes = _sizes ??= new();
+        return sizes.TryAdd(message, memory.Budget.Limit / 2, Fits) is { } size ? new() { Size = size } : null;
+
+        bool Fits(long bytes) => memory.Admits(bytes + OutboundWireRecord.Overhead, this);
     }
 
     private void CountObject(in OutboundWireRecord record, int count)
     {
-        if (record.AsObject is not { } waiting)
-            return;
-        Interlocked.Add(ref _objects, count);
-        if (waiting.IsLimited)
-            _limitedObjects.Count(count);
+        if (record.AsObject is not null)
+            Interlocked.Add(ref _objects, count);
     }
 
     private void Count(long size, int sign)

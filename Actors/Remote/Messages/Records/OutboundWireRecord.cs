@@ -8,7 +8,7 @@ namespace ActorUdp.Remote.Messages;
 internal readonly struct OutboundWireRecord
 {
     /// <summary>What a waiting record uses beside its payload, in bytes.</summary>
-    private const int Overhead = 256;
+    public const int Overhead = 256;
 
     public required WireRecordKind Kind { get; init; }
 
@@ -62,8 +62,8 @@ internal readonly struct OutboundWireRecord
     public int PartsLength =>
         HasMessage ? Recipient.Encoded.Bytes.Length + (SenderPath?.Bytes.Length ?? 0) + Type.Bytes.Length : 0;
 
-    /// <summary>The memory that the record uses while it waits, without the object of its message.</summary>
-    public long Size => Overhead + (Payload?.Length ?? 0) + (Compressed?.Length ?? 0);
+    /// <summary>The memory that the record uses while it waits. An object only counts if its size is estimated.</summary>
+    public long Size => Overhead + (Payload?.Length ?? 0) + (Compressed?.Length ?? 0) + (AsObject?.Size ?? 0);
 
     /// <summary>Whether it has no message of the application. Reports of losses leave it out.</summary>
     public bool IsOverheadOn(int lane)
@@ -102,8 +102,8 @@ internal readonly struct OutboundWireRecord
 /// <summary>What is known about a message that waits as an object.</summary>
 internal sealed record WaitingObject
 {
-    /// <summary>Whether its node hadn't confirmed anything, so that it counts towards the limit for such objects.</summary>
-    public bool IsLimited { get; init; }
+    /// <summary>The estimated bytes that it adds to the earlier objects for its node; null: it doesn't count.</summary>
+    public long? Size { get; init; }
 
     /// <summary>Says whether a process has said which format it accepts for it; null: no question is open.</summary>
     public Func<Incarnation, bool>? IsFormatKnown { get; init; }
