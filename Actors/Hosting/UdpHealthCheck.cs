@@ -49,7 +49,10 @@ internal sealed class UdpHealthCheck(bool needsRemoting = true) : IAkkaHealthChe
             sentences.AddRange([.. section, $"See {section.Key}."]);
         if (health == ProblemHealth.Healthy)
         {
-            sentences.Add(core.Services.UsesOnlyTcp ? "Messages use TCP (actor-udp.path)." : "Messages use UDP.");
+            if (core.Services.UsesOnlyTcp)
+                sentences.Add("Messages use TCP (actor-udp.path).");
+            else
+                sentences.Add(peers.ContainsValue("Tcp") ? "Messages to some nodes use TCP." : "Messages use UDP.");
             if (peers.Count == 0)
                 sentences.Add("No other node is connected yet.");
         }

@@ -19,6 +19,7 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
 {
     private readonly Readiness _readiness = new();
     private readonly NearRemovals _removals = new();
+    private readonly MixedCluster _mixed = new(node.Local, node.Peers);
     private volatile Cluster? _cluster;
     private volatile KnownMembers _known = new(null, []);
     private volatile OwnMembership? _membership;
@@ -77,6 +78,10 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
 
     public IPeerObserver? ObserverOf(PeerAddress name) => _seeds?.Find(name);
 
+    public bool PrefersTcp(PeerAddress name) => _mixed.PrefersTcp(name);
+
+    public void OnTransportKnown() => _members?.Tell(new ClusterPeers.TransportKnown(), ActorRefs.NoSender);
+
     public bool Reserves(PeerAddress name) => Members.Select(member => member.Address)
         .Concat(_seeds?.Others ?? []).Concat(_cluster?.Settings.SeedNodes ?? [])
         .Any(address => address.Port == name.Port && AkkaAddresses.TryToPeer(address, out var other) && other == name);
@@ -133,8 +138,8 @@ internal sealed class ClusterFeatures(NodeWiring node) : IMembers, ISendFilter
         node.Liveness.Start(
             isOn ? new(cluster.FailureDetector, cluster.Settings.FailureDetectorConfig, IsOfCluster: true) : null);
         var failed = _failed = new(node.Local, cluster, HasEnded) { UsesShardsOrSingletons = () => _usesShardsOrSingletons };
-        var members = AkkaProps.Create(
-            () => new ClusterPeers(node.Local.Log, node.Peers, node.Quarantines, node.TestLinks, failed, node.Links.Undialable));
+        var members = AkkaProps.Create(() => new ClusterPeers(
+            node.Local.Log, node.Peers, node.Quarantines, node.TestLinks, failed, node.Links.Undialable, _mixed));
         _members = node.Local.System.SystemActorOf(OrdinaryDispatcher.For(members), UndialableMembers.Recipient);
         if (_handOff is not null)
         {

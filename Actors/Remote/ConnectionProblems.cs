@@ -56,11 +56,15 @@ internal sealed class ConnectionProblems(
     {
         if (ClosedPort() is { } port)
             return [Problem.Warning(NodeProblemKind.PortClosed, $"Messages use TCP. {port}")];
-        return known.Where(peer => peer.Path == RemotePath.Tcp && WantsUdp)
+        return known.Where(peer => peer.Path == RemotePath.Tcp && WantsUdp && !MustUseTcp(peer.Address))
             .GroupBy(peer => peers.Find(peer.Address)?.Snapshot.Link?.OnlyProbesPass == true)
             .Select(
                 alike => Problem.Warning(NodeProblemKind.UsesTcp, ReasonText.OfTcp(Names(alike)!, onlyProbesPass: alike.Key)));
     }
+
+    // The log has said why.
+    private bool MustUseTcp(Address node) =>
+        AkkaAddresses.TryToPeer(node, out var name) && (cluster?.PrefersTcp(name) == true || local.Inbound.KeepsOnTcp(name));
 
     // Never fatal: this node works, and a load balancer must not remove all nodes because one has failed.
     private IEnumerable<Problem> OfAnswers(RemotePeer[] nodes, RemotePeerStatus[] known)

@@ -83,7 +83,7 @@ internal sealed class NodeWiring
 
         // What the transport and Akka call.
         var problems = new ConnectionProblems(local, Peers, Statuses, Departed, OtherProtocols, Links.Undialable, Cluster);
-        ForTransport = new(local, Peers, Links, _receiver, Encoder, Quarantines, Departed, Liveness, Cluster, problems);
+        ForTransport = new(local, Peers, Links, _receiver, Encoder, Quarantines, Ports, Departed, Liveness, Cluster, problems);
         ForAkka = new(local)
         {
             Sender = Sender,

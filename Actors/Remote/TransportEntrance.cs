@@ -3,7 +3,9 @@ using ActorUdp.Diagnostics;
 using ActorUdp.Endpoints;
 using ActorUdp.Protocol;
 using ActorUdp.Protocol.Wire;
+using ActorUdp.Remote.Tcp;
 using ActorUdp.Security;
+using ActorUdp.Sockets;
 
 namespace ActorUdp.Remote;
 
@@ -12,7 +14,7 @@ namespace ActorUdp.Remote;
 /// </summary>
 internal sealed class TransportEntrance(
     LocalNode local, RemotePeers peers, LinkFactory links, MessageReceiver receiver,
-    MessageEncoder encoder, Quarantines quarantines,
+    MessageEncoder encoder, Quarantines quarantines, PortChecker ports,
     DepartedNodes departed, ILiveness liveness, ClusterFeatures? cluster, ConnectionProblems connections) : IRemotingEntrance
 {
     public TransportTls? Tls => local.Tls;
@@ -36,6 +38,10 @@ internal sealed class TransportEntrance(
     ];
 
     public bool IsConfined => local.StartsConfined;
+
+    public TcpVisitors? Visitors => local.GuardsUdp ? local.Visitors : null;
+
+    public bool UsesTcpPort => local.HasTcp;
 
     public string? NeedForUdp => local.NeedForUdp;
 
@@ -87,6 +93,8 @@ internal sealed class TransportEntrance(
         encoder.MaximumMessage = (int)core.Services.Settings.MaximumMessageSize;
         core.Refused.IsBlocked = (peer, uid) => quarantines.IsBlocked(peer, AkkaUid.In(uid));
     }
+
+    public Task EndVisitAsync(ITcpConnection connection, PeerAddress peer) => ports.EndVisitAsync(connection, peer);
 
     public void OnBindFailed(BindException cause) => local.Log.Warning(
         "UDP port {Port} can't be opened. {Advice} This node tries again each second. Until then, {Effect}.",

@@ -212,7 +212,12 @@ public sealed partial class SimulatedNetwork
     }
 
     /// <summary>The dials of a node come from the address of another one, as on a machine with two addresses.</summary>
-    internal void Masquerade(string name, string source) => _fabric.Masquerade(_fabric.HostOf(name), Known(source));
+    /// <remarks>If only TCP does, that host is the node's proxy.</remarks>
+    internal void Masquerade(string name, string source, bool isOnlyTcp = false) =>
+        _fabric.Masquerade(_fabric.HostOf(name), _fabric.HostOf(source), isOnlyTcp);
+
+    /// <summary>A firewall drops some segments of TCP.</summary>
+    internal void DropTcp(Func<SentDatagram, bool> drops) => _fabric.DropsTcp = drops;
 
     private SimulatedNat Hide(string[] names, bool translates)
     {

@@ -9,7 +9,7 @@ namespace ActorUdp.Remote.Members;
 /// </summary>
 internal sealed class ClusterPeers(
     ILoggingAdapter log, RemotePeers peers, Quarantines quarantines, ITestLinks? tests, FailedMembers failed,
-    UndialableMembers undialable)
+    UndialableMembers undialable, MixedCluster mixed)
     : UntypedActor, IWithTimers
 {
     private static readonly TimeSpan _interval = TimeSpan.FromSeconds(5);
@@ -73,6 +73,8 @@ internal sealed class ClusterPeers(
                 }
                 break;
         }
+        if (message is ClusterEvent.IMemberEvent or TransportKnown or Tick)
+            mixed.Update(_added);
     }
 
     private void OnRemoved(UniqueAddress member)
@@ -106,6 +108,9 @@ internal sealed class ClusterPeers(
 
     /// <summary>A node has rejected this one, because the cluster has removed it.</summary>
     public sealed record RemovedBy(PeerAddress Name, AkkaUid Uid) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+
+    /// <inheritdoc cref="IMembers.OnTransportKnown"/>
+    public sealed record TransportKnown : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     private sealed record Tick : INoSerializationVerificationNeeded;
 }

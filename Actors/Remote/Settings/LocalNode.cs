@@ -30,6 +30,7 @@ internal sealed class LocalNode
 
         // Akka's own transport starts next, and may use the same certificate.
         var environment = TransportEnvironment.Of(system);
+        Visitors = new(environment.Time);
         Chosen = SettingsReader.Read(OwnSection.In(Config), [], RemoteDefaults.Settings);
 
         // Nobody can reach a simulated node, so it may run without the TLS that its application asks for.
@@ -72,6 +73,12 @@ internal sealed class LocalNode
 
     /// <summary>The value of <c>path</c> that the node starts with.</summary>
     public PathKind Path => OnlyTcpProtection is null ? Chosen.Path : PathKind.Tcp;
+
+    /// <summary>Those of Akka's TCP port, which opens before the transport exists.</summary>
+    public TcpVisitors Visitors { get; }
+
+    /// <summary>Whether only the <see cref="Visitors"/> may dial over UDP. Known when the transport starts.</summary>
+    public bool GuardsUdp { get; private set; }
 
     public string Section => Provider.RemoteSettings.TransportNames[0];
 
@@ -146,6 +153,10 @@ internal sealed class LocalNode
         string[] protocols = [.. Provider.Transport.Addresses.Select(address => address.Protocol)];
         UdpSettings.ThrowIfAny([.. RemoteSettingsValidator.CheckSeedNodes(System.Settings.Config, protocols)]);
         HasTcp = RemoteDefaults.IsTcp(Config.GetConfig(Section));
+
+        // A transport that we don't know may have no TCP port.
+        var isOpenByChoice = Path == PathKind.Udp || Tls?.Settings.TlsMode == TlsMode.Require;
+        GuardsUdp = HasTcp && !isOpenByChoice && !TcpProtection.IsUnknown(Config, Section);
     }
 
     /// <summary>Whether a connection to or from a system has just got a datagram, and doesn't need TCP. Any thread.</summary>

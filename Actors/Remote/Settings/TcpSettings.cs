@@ -97,7 +97,7 @@ internal sealed class TcpSettings(Config config, IDatagramNetwork network)
         var addresses = Array.ConvertAll(
             await ResolveAsync(peer.Host).WaitAsync(cancellationToken).ConfigureAwait(false),
             one => one.Equals(IPAddress.Any) ? IPAddress.Loopback : one.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback : one);
-        var connection = await network.Tcp.ConnectAsync(addresses, peer.Port, cancellationToken).ConfigureAwait(false);
+        var connection = await network.Tcp.ConnectAsync(addresses, peer.Port, null, cancellationToken).ConfigureAwait(false);
         try
         {
             connection.Configure(Apply);

@@ -43,6 +43,9 @@ internal sealed class BatchConnection : AssociationHandle, IHandleEventListener,
             TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 
+    /// <summary>Is disposed when the connection ends.</summary>
+    public IDisposable? Visit { get; init; }
+
     public bool IsDialed => _dialed is not null;
 
     public bool HasEnded => _hasEnded;
@@ -131,6 +134,7 @@ internal sealed class BatchConnection : AssociationHandle, IHandleEventListener,
 
     private void End()
     {
+        Visit?.Dispose();
         lock (_ending)
         {
             _hasEnded = true;

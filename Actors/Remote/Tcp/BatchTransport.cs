@@ -1,3 +1,4 @@
+using System.Net;
 using System.Reflection;
 using ActorUdp.Configuration;
 using Akka.Remote.Transport;
@@ -5,14 +6,19 @@ using Akka.Remote.Transport;
 namespace ActorUdp.Remote.Tcp;
 
 /// <summary>
-/// Stands between Akka and its TCP transport, and makes each connection a <see cref="BatchConnection"/>. Thread-safe.
+/// Stands between Akka and its TCP transport, and makes each connection a <see cref="BatchConnection"/>. It also sees who
+/// reaches the port, if DotNetty serves that. Thread-safe.
 /// </summary>
 internal sealed class BatchTransport : Transport, IWrappingTransport
 {
     /// <summary>The key for the class of the transport below this one.</summary>
     public const string InnerClass = "actor-udp-inner-class";
 
+    /// <summary>The key that says whether connections carry batches.</summary>
+    public const string HasBatches = "actor-udp-has-batches";
+
     private readonly TcpReplacement _node;
+    private readonly bool _hasBatches;
 
     // With Akka's own TLS settings, DotNetty ends a node whose dial fails in the handshake. Null with other settings.
     private readonly TcpTransport? _safeDialer;
@@ -24,8 +30,9 @@ internal sealed class BatchTransport : Transport, IWrappingTransport
         const BindingFlags Flags = BindingFlags.Instance | BindingFlags.Public | BindingFlags.DoNotWrapExceptions;
         Inner = (Transport)Activator.CreateInstance(type, Flags, binder: null, [system, config], culture: null)!;
         _node = TcpReplacement.Of(system)!;
-        _node.Socket.Connections.AreOffered = _node.Local.Path != PathKind.Udp;
-        if (_node.Local.Tls is { Node.DialsTls: true } && Inner is not TcpTransport)
+        _hasBatches = config.GetBoolean(HasBatches);
+        _node.Socket.Connections.AreOffered |= _hasBatches && _node.Local.Path != PathKind.Udp;
+        if (_hasBatches && _node.Local.Tls is { Node.DialsTls: true } && Inner is not TcpTransport)
             _safeDialer = new(system, config);
         System = system;
         Config = config;
@@ -53,7 +60,7 @@ internal sealed class BatchTransport : Transport, IWrappingTransport
         // UDP has checked that node's certificate by the same rules. So a try of TCP needs nothing of DotNetty.
         var dialer = _safeDialer is not null && _node.Local.HearsOverUdp(remoteAddress) ? _safeDialer : Inner;
         var connection = await dialer.Associate(remoteAddress).ConfigureAwait(false);
-        return Wrap(connection, dialed: remoteAddress);
+        return _hasBatches ? new BatchConnection(connection, _node.Socket, MaximumPayloadBytes, remoteAddress) : connection;
     }
 
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
@@ -67,13 +74,21 @@ internal sealed class BatchTransport : Transport, IWrappingTransport
         return (address, akka);
     }
 
-    private BatchConnection Wrap(AssociationHandle connection, Address? dialed) =>
-        new(connection, _node.Socket, MaximumPayloadBytes, dialed);
+    private AssociationHandle Accept(AssociationHandle connection)
+    {
+        var visit = Inner is not TcpTransport && IPAddress.TryParse(connection.RemoteAddress.Host, out var source)
+            ? _node.Local.Visitors.Add(source)
+            : null;
+        if (_hasBatches)
+            return new BatchConnection(connection, _node.Socket, MaximumPayloadBytes, dialed: null) { Visit = visit };
+        visit?.Dispose();
+        return connection;
+    }
 
     private sealed class Acceptor(IAssociationEventListener akka, BatchTransport owner) : IAssociationEventListener
     {
         public void Notify(IAssociationEvent ev) => akka.Notify(ev is InboundAssociation accepted
-            ? new InboundAssociation(owner.Wrap(accepted.Association, dialed: null))
+            ? new InboundAssociation(owner.Accept(accepted.Association))
             : ev);
     }
 }

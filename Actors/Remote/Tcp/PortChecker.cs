@@ -54,6 +54,27 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
         }
     }
 
+    /// <summary>With Akka's own TLS, DotNetty logs an error for a connection that ends before its handshake.</summary>
+    public async Task EndVisitAsync(ITcpConnection connection, PeerAddress peer)
+    {
+        if (local.Tls is not { Node.DialsTls: true } tls || !local.HasTcp)
+            return;
+        var mayBeDotNetty = !tls.Node.HasMode || local.Tcp.Scheme != "tcp";
+        if (!mayBeDotNetty || local.Network.IsSimulated)
+            return;
+        using var stream = new SslStream(connection.Stream);
+        try
+        {
+            using var timeout = NewTimeout();
+            await tls.CheckOverTcpAsync(stream, peer, timeout.Token).ConfigureAwait(false);
+            await CloseAsync(stream).ConfigureAwait(false);
+        }
+        catch (AuthenticationException)
+        {
+            // The handshake over UDP reports it.
+        }
+    }
+
     public Task<ulong?> AskForOtherAsync(Address seed, PeerAddress peer) => NameQuestion.AskAsync(local.Tcp, seed, peer);
 
     private async Task<ITcpConnection> ConnectAsync(PeerAddress peer)
@@ -65,7 +86,7 @@ internal sealed class PortChecker(LocalNode local) : IPortChecker
             ? [literal]
             : await network.Resolve(peer.Host).WaitAsync(deadline.Token).ConfigureAwait(false);
         using var timeout = new CancellationTokenSource(_connectTimeout);
-        return await network.ConnectAsync(addresses, peer.Port, timeout.Token).ConfigureAwait(false);
+        return await network.ConnectAsync(addresses, peer.Port, source: null, timeout.Token).ConfigureAwait(false);
     }
 
     /// <summary>Asks whether the node has an address, and closes the connection.</summary>

@@ -55,11 +55,16 @@ internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string
     {
         var isReplaced = HasMode(transport) || CanReplace(section, transport);
         var type = isReplaced ? typeof(TcpTransport).AssemblyQualifiedName : transport.TransportClass;
-        if (!CarriesBatches(transport))
+        var isDotNetty = PduInternals.IsDotNetty(transport.TransportClass);
+
+        // An adapter must see all that passes.
+        var hasBatches = isDotNetty && transport.Adapters.Count == 0;
+        if (!hasBatches && (isReplaced || !isDotNetty))
             return isReplaced ? ConfigurationFactory.ParseString($"transport-class = \"{type}\"") : null;
         return ConfigurationFactory.ParseString($"""
             transport-class = "{typeof(BatchTransport).AssemblyQualifiedName}"
             {BatchTransport.InnerClass} = "{type}"
+            {BatchTransport.HasBatches} = {(hasBatches ? "on" : "off")}
             """);
     }
 
@@ -75,8 +80,4 @@ internal sealed class TcpReplacement(LocalNode local, IReadOnlyDictionary<string
             return false;
         return !TcpOnlySettings.TunesDotNetty(local.System.Settings.Config, section);
     }
-
-    // An adapter must see all that passes.
-    private static bool CarriesBatches(RemoteSettings.TransportSettings transport) =>
-        PduInternals.IsDotNetty(transport.TransportClass) && transport.Adapters.Count == 0;
 }

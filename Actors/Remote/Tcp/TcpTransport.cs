@@ -154,6 +154,7 @@ internal sealed class TcpTransport : Transport, IDisposable
         {
             network.Configure(Settings.Apply);
             var from = network.Remote;
+            using var visit = _local.Visitors.Add(from.Address);
             var address = from.Address.IsIPv4MappedToIPv6 ? from.Address.MapToIPv4() : from.Address;
             var (host, source) = (HostCounts.HostOf(from.Serialize()), new PeerAddress($"{address}", from.Port));
             var (first, handshake, refusal, isNode, claimed) = await GreetAsync(network.Stream, host, source)

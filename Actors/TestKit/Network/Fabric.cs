@@ -35,7 +35,12 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
 
     public int Seed => seed;
 
+    /// <summary>Whether any process has used TCP.</summary>
+    public bool CarriesTcp { get; set; }
+
     public Func<SentDatagram, bool>? DropsUdp { get; set; }
+
+    public Func<SentDatagram, bool>? DropsTcp { get; set; }
 
     public required TimeProvider Timers { get; init; }
 
@@ -89,10 +94,10 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
         }
     }
 
-    public void Masquerade(SimulatedHost host, SimulatedHost source)
+    public void Masquerade(SimulatedHost host, SimulatedHost source, bool isOnlyTcp)
     {
         lock (_lock)
-            host.Masquerade = _nats[source.Address] = new FlowTable(source.Address);
+            host.Masquerade = (_nats[source.Address] = new FlowTable(source.Address), isOnlyTcp);
     }
 
     public void Change(FlowTable flows, Action<FlowTable> change)
@@ -149,7 +154,7 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
                 return;
             }
             var sent = new SentDatagram(sender.Host.Name, from.Port, host.Name, to.Port, datagram.Length, position, batchLength);
-            if (!sender.IsTcp && IsUdpDropped(sender.Host, host, sent))
+            if (sender.IsTcp ? DropsTcp?.Invoke(sent) == true : IsUdpDropped(sender.Host, host, sent))
             {
                 Trace.Add(clock(), sender.Name, NameOf(to), datagram, DatagramFate.CutOff);
             }
@@ -276,8 +281,8 @@ internal sealed class Fabric(int seed, Func<MonotonicNanos> clock, Action<Monoto
     private bool TryTranslate(SimulatedSocket socket, ref IPEndPoint from, ref IPEndPoint to)
     {
         var sender = socket.Host;
-        if (socket.Remote is not null)
-            from = sender.Masquerade?.Leave(from, to) ?? from;
+        if (socket.Remote is not null && sender.Masquerade is var (masquerade, isOnlyTcp) && (socket.IsTcp || !isOnlyTcp))
+            from = masquerade.Leave(from, to) ?? from;
         if (_byAddress.ContainsKey(to.Address))
             to = _nats.GetValueOrDefault(to.Address)?.Enter(from, to) ?? to;
         var target = _byAddress.TryGetValue(to.Address, out var host) ? host.Flows : _nats.GetValueOrDefault(to.Address);

@@ -32,10 +32,19 @@ internal sealed class HostNetwork(Fabric fabric, SimulatedHost host) : IDatagram
     /// <summary>Whether the process has used TCP.</summary>
     public bool HasTcp => _tcp is not null;
 
+    public bool CarriesTcp => fabric.CarriesTcp;
+
     public ITcpNetwork Tcp => ProcessTcp;
 
     /// <summary>The start of a node uses it first. Only one node at a time starts, so this needs no lock.</summary>
-    public ProcessTcp ProcessTcp => _tcp ??= new(host.Tcp ??= new(fabric, host), Resolve);
+    public ProcessTcp ProcessTcp
+    {
+        get
+        {
+            fabric.CarriesTcp = true;
+            return _tcp ??= new(host.Tcp ??= new(fabric, host), Resolve);
+        }
+    }
 
     public IDatagramSocket Bind(IPEndPoint local, SocketBuffers buffers, int maximumDatagram)
     {

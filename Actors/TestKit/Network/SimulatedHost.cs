@@ -42,7 +42,7 @@ internal sealed class SimulatedHost(int index, string name, IPAddress address)
     public FlowTable? Flows { get; set; }
 
     /// <summary>Gives its connected sockets the address of another host. It can still be dialed at its own.</summary>
-    public FlowTable? Masquerade { get; set; }
+    public (FlowTable Flows, bool IsOnlyTcp)? Masquerade { get; set; }
 
     /// <summary>Null until a node uses TCP.</summary>
     public Tcp.TcpMachine? Tcp { get; set; }

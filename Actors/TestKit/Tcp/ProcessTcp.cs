@@ -44,7 +44,8 @@ internal sealed class ProcessTcp(TcpMachine machine, Func<string, Task<IPAddress
 
     Task<IPAddress[]> ITcpNetwork.Resolve(string host) => resolve(host);
 
-    async Task<ITcpConnection> ITcpNetwork.ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancellationToken)
+    async Task<ITcpConnection> ITcpNetwork.ConnectAsync(
+        IPAddress[] addresses, int port, IPAddress? source, CancellationToken cancellationToken)
     {
         SimulatedStream stream = null!;
 

@@ -5,7 +5,7 @@ public enum PathKind
 {
     /// <summary>
     /// Like <see cref="PreferUdp"/>, but only over TCP where UDP would bypass a protection: a service mesh, or a transport or
-    /// adapter of the application.
+    /// adapter of the application. The members of a cluster also use TCP while one of them lacks ActorUdp.
     /// </summary>
     Auto,
 

@@ -41,7 +41,7 @@ internal sealed class TransportCore : IDisposable
 
         // Admission.
         Refused = new RefusedPeers(services);
-        _handshakes = new Handshakes(services, Identity, Connections, Refused, ListenerLink);
+        _handshakes = new Handshakes(services, Identity, Connections, new UdpGate(services, Inbound), Refused, ListenerLink);
         ConnectionFactory = new ConnectionFactory(services, Identity, Inbound, Refused, Connections);
 
         // Datagrams.

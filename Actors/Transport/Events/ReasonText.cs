@@ -73,8 +73,14 @@ internal static class ReasonText
         ? $"The MTU of the network to {peer} is too small for UDP. Messages to it use TCP. "
             + $"To use UDP, raise the MTU of this machine's interface, such as a VPN, to {_smallestMtu}."
         : $"{peer} doesn't respond over UDP. Messages to it use TCP until it does. "
-            + "Either the network drops the datagrams, or the node is overloaded. "
+            + "Either the network drops the datagrams, or the node is behind a proxy, or it is overloaded. "
             + $"Check that UDP port {port} is open in both directions, for datagrams of {Datagram.HelloMinimumSize} bytes.";
+
+    /// <summary>A peer has connected over TCP, but not from the source of its datagrams.</summary>
+    public static string OfProxy(string peer, System.Net.IPAddress source) =>
+        $"The datagrams of {peer} come from {source}, which hasn't reached this node's TCP port. So UDP stays closed, and "
+        + "messages use TCP. That is normal behind a proxy, such as a sidecar or a tunnel. To use UDP there, set "
+        + "actor-udp.tls.mode = require, or actor-udp.path = udp. This isn't logged for further nodes.";
 
     /// <summary>Messages stay on TCP, although the peers answer probes over UDP.</summary>
     public static string OfRepeatedFailure(string peers) =>

@@ -8,6 +8,9 @@ internal interface IDatagramNetwork
     /// <summary>Whether the network is simulated in this process. The transport then uses no thread of its own.</summary>
     bool IsSimulated => false;
 
+    /// <summary>Whether any host can have a TCP port.</summary>
+    bool CarriesTcp => true;
+
     IIdleConnections IdleConnections => Sockets.IdleConnections.Instance;
 
     ITcpNetwork Tcp => SystemTcp.Instance;

@@ -9,9 +9,9 @@ internal interface ITcpNetwork
     /// <inheritdoc cref="IDatagramNetwork.Resolve"/>
     Task<IPAddress[]> Resolve(string host);
 
-    /// <summary>Tries the addresses in turn.</summary>
+    /// <summary>Tries the addresses in turn. Without a source, the system chooses one.</summary>
     /// <exception cref="SocketException">None of them accepts the connection.</exception>
-    Task<ITcpConnection> ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancellationToken);
+    Task<ITcpConnection> ConnectAsync(IPAddress[] addresses, int port, IPAddress? source, CancellationToken cancellationToken);
 
     /// <param name="local">The address.</param>
     /// <param name="backlog">How many connections may wait until they are accepted.</param>

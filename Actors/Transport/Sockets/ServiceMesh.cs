@@ -5,27 +5,25 @@ using System.Net.Sockets;
 namespace ActorUdp.Sockets;
 
 /// <summary>
-/// Recognizes the proxy of a service mesh by the ports on which it listens in this network namespace. Thread-safe.
+/// Recognizes a service mesh that may keep the source address of TCP, by the ports of its proxy in this network namespace. Any
+/// other proxy closes UDP by itself, because no peer's own address reaches the TCP port. Thread-safe.
 /// </summary>
 internal static class ServiceMesh
 {
-    // The ports to which a mesh redirects a pod's outbound and inbound TCP. Istio's sidecar and ambient mode share them.
-    // Sources: istio.io, "Application Requirements" and "Ztunnel traffic redirection"; linkerd.io, and the defaults of its proxy.
-    // A single one of them may belong to any program, such as another node.
-    private static readonly (string Name, int Outbound, int Inbound)[] _meshes =
-        [("Istio", 15001, 15006), ("Linkerd", 4140, 4143)];
+    // Source: istio.io, "Application Requirements" and "Ztunnel traffic redirection". A sidecar keeps the source with TPROXY.
+    // Some of these ports may belong to any programs, such as other nodes.
+    private static readonly (string Name, int[] Ports)[] _meshes =
+        [("Istio's ambient mode", [15001, 15006, 15008]), ("Istio's sidecar", [15001, 15006, 15021, 15090])];
 
     /// <summary>Describes the mesh; null if there is none.</summary>
     /// <param name="network">The network.</param>
     /// <param name="ownPorts">The TCP ports of this node.</param>
     public static string? Find(IDatagramNetwork network, params ReadOnlySpan<int> ownPorts)
     {
-        foreach (var (name, outbound, inbound) in _meshes)
+        foreach (var (name, ports) in _meshes)
         {
-            if (ownPorts.ContainsAny(outbound, inbound))
-                continue;
-            if (network.HasTcpListener(outbound) && network.HasTcpListener(inbound))
-                return $"a service mesh (the TCP ports {outbound} and {inbound} are open, as with the proxy of {name})";
+            if (!ownPorts.ContainsAny(ports) && ports.All(network.HasTcpListener))
+                return $"a service mesh (the TCP ports {string.Join(", ", ports)} are open, as with {name})";
         }
         return null;
     }

@@ -10,12 +10,15 @@ internal sealed class SystemTcp : ITcpNetwork
 
     public Task<IPAddress[]> Resolve(string host) => SystemNetwork.Instance.Resolve(host);
 
-    public async Task<ITcpConnection> ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancellationToken)
+    public async Task<ITcpConnection> ConnectAsync(
+        IPAddress[] addresses, int port, IPAddress? source, CancellationToken cancellationToken)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         SocketOptions.Instance.TrySet(socket, SocketOption.NoDelay, 1);
         try
         {
+            if (source is not null)
+                socket.Bind(new IPEndPoint(source, 0));
             await socket.ConnectAsync(addresses, port, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception)

@@ -96,7 +96,12 @@ internal sealed class HostSystem : IAsyncDisposable
         }
         catch (PeerUnavailableException e)
         {
-            throw new PeerFailedException(e);
+            if (e.Reason != UnavailableReason.Timeout || Transport.Core.Outbound.Find(peer)?.Knock.IsUnanswered != true)
+                throw new PeerFailedException(e);
+            throw new PeerFailedException(
+                e,
+                $". Its TCP port {peer.Port} doesn't accept a connection from this machine either. An Akka node only answers "
+                + "over UDP after that port has. If the node runs, check the firewall's rules for TCP");
         }
     }
 

@@ -3,8 +3,8 @@ using ActorUdp.Cli.Console;
 namespace ActorUdp.Cli.Node;
 
 /// <summary>The connection to a peer failed.</summary>
-internal sealed class PeerFailedException(PeerUnavailableException cause)
-    : CommandException(Describe(cause), Console.ExitCode.Failure, cause)
+internal sealed class PeerFailedException(PeerUnavailableException cause, string advice = "")
+    : CommandException(Describe(cause) + advice, Console.ExitCode.Failure, cause)
 {
     /// <summary>The reason in the output of <c>--json</c>.</summary>
     public string Reason { get; } = cause.Reject?.ToString() ?? cause.Reason.ToString();

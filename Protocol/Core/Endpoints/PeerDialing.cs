@@ -18,6 +18,14 @@ internal interface ISecondPath
     /// <summary>Whether a TCP connection is ready for data, beside UDP that works.</summary>
     bool IsOpen => false;
 
+    /// <summary>Whether that connection must replace UDP as soon as it is open.</summary>
+    bool IsPreferred => false;
+
+    /// <summary>Datagrams use that connection from now on.</summary>
+    void UseOpen()
+    {
+    }
+
     /// <summary>Begins to open that connection, if there can be one. A failure has no effect on the route.</summary>
     void Open()
     {
@@ -47,7 +55,7 @@ internal interface ISecondPath
 /// <item>
 /// <b>Name and socket.</b> While the peer doesn't answer, <see cref="Search"/> repeats lookups and replaces the socket.
 /// </item>
-/// <item><b>Handshake.</b> The connection sends Hellos over UDP until the peer answers.</item>
+/// <item><b>Handshake.</b> The connection sends Hellos over UDP until the peer answers. Its TCP port is visited meanwhile.</item>
 /// <item><b>Silence.</b> <see cref="PeerSilence"/> counts the time without an answer. Pauses of this node don't count.</item>
 /// <item>
 /// <b>The second path is tried</b> beside UDP after 1 s without a first answer (200 ms for Akka's messages). A connected peer
@@ -67,6 +75,7 @@ internal interface ISecondPath
 /// <b>While UDP works</b>, <see cref="PathChoice"/> may give the data to TCP. The route stays on UDP, with the handshakes and
 /// acknowledgements. So whatever goes wrong with TCP, UDP carries the data again at once.
 /// </item>
+/// <item><b>In a cluster that is only half switched</b>, the route itself changes to TCP, and doesn't return by itself.</item>
 /// </list>
 /// </remarks>
 /// <param name="route">Chooses the path.</param>
@@ -76,6 +85,7 @@ internal sealed class PeerDialing(PeerRoute route, ISecondPath second, bool isNa
 {
     private bool _usesSecondPath;
     private bool _isPrepared;
+    private long _opensAt = long.MinValue;
 
     // The first turn opens the first socket.
     private bool _awaitsSocket = true;
@@ -123,6 +133,8 @@ internal sealed class PeerDialing(PeerRoute route, ISecondPath second, bool isNa
             route.Fire(RouteInput.SecondPathFailed, now);
         LeaveUnusedPath(connection, now);
         route.Observe(connection, now);
+        if (route.State == RouteState.Udp && second.IsPreferred)
+            Prefer(connection, now);
         Choose(connection, now);
         route.AllowsUdp = second.AllowsUdp;
         if (!route.IsWell(now))
@@ -253,6 +265,22 @@ internal sealed class PeerDialing(PeerRoute route, ISecondPath second, bool isNa
             connection.OnPathFound(now);
         else
             connection.AskAgain(now);
+    }
+
+    // A peer without TCP stays on UDP.
+    private void Prefer(OutboundConnection connection, MonotonicNanos now)
+    {
+        if (second.IsOpen)
+        {
+            route.OnSecondPathPreferred(now);
+            second.UseOpen();
+            UseSecondPath(connection, isTcp: true, now);
+        }
+        else if (now.Value >= _opensAt)
+        {
+            _opensAt = now.Value + PeerRoute.ProbeInterval;
+            second.Open();
+        }
     }
 
     private void Choose(OutboundConnection connection, MonotonicNanos now)

@@ -127,6 +127,7 @@ internal sealed class PeerRoute(PeerTimeouts? timeouts, MonotonicNanos now)
     private long _tlsFailedAt = Never;
     private long _expectedAt = Never;
     private long _gaveUpAt = Never;
+    private long _portReachedAt = Never;
     private int _emptyAnswers;
     private bool _isTrying;
     private bool _checksSoon;
@@ -261,6 +262,7 @@ internal sealed class PeerRoute(PeerTimeouts? timeouts, MonotonicNanos now)
         if (input == UdpAnswered || next == RouteState.Udp)
             _return.OnReturned(now.Value);
         _state = next;
+        _portReachedAt = Never;
         _checksSoon = false;
         _isUrgent = false;
         _isLastChance = false;
@@ -362,6 +364,36 @@ internal sealed class PeerRoute(PeerTimeouts? timeouts, MonotonicNanos now)
         _silence.RaiseTo(DialGrace, now);
         _defersRefusal = Facts.AllowsSecondPath && (_isTrying || now.Value >= AttemptAt);
         return _defersRefusal;
+    }
+
+    /// <summary>The peer's TCP port is reached. Only now can the peer answer over UDP, so the head start begins.</summary>
+    public void OnPortReached(MonotonicNanos now)
+    {
+        var isFirst = _state == RouteState.Asked && _portReachedAt == Never && !_wasMissing;
+        var needsTcpSoon = _defersRefusal || _isUrgent || Facts.PreparesSecondPath;
+        if (!isFirst || needsTcpSoon || Grace != HeadStart)
+            return;
+        _portReachedAt = now.Value;
+        _silence.Restart(now);
+        TryAgain(now);
+    }
+
+    /// <summary>Ends an attempt that began before the head start did. The next one follows when that is over.</summary>
+    /// <returns>False if the attempt counts.</returns>
+    public bool TryEndEarlyAttempt(MonotonicNanos began, MonotonicNanos now)
+    {
+        if (began.Value >= _portReachedAt || _defersRefusal)
+            return false;
+        EndAttempt();
+        TryAgain(now);
+        return true;
+    }
+
+    /// <summary>Datagrams use the second path from now on, although UDP works.</summary>
+    public void OnSecondPathPreferred(MonotonicNanos now)
+    {
+        Fire(SecondPathPreferred, now);
+        _isUdpFlow = false;
     }
 
     /// <summary>The peer can be reached on the second path.</summary>

@@ -51,6 +51,9 @@ internal enum RouteInput : byte
     /// <summary>The peer can be reached on the second path.</summary>
     SecondPathFound,
 
+    /// <summary>The peer must be reached on the second path, which is open, although UDP works.</summary>
+    SecondPathPreferred,
+
     /// <summary>The second path has closed, or the peer has been silent on it for too long.</summary>
     SecondPathFailed,
 
@@ -83,6 +86,7 @@ internal static class RouteTable
 
         (Udp, Silent) => UdpSilent,
         (Udp, Replaced) => Asked,
+        (Udp, SecondPathPreferred) => SecondPathSilent,
 
         (UdpSilent, Answered) => Udp,
         (UdpSilent, Replaced) => Asked,

@@ -9,6 +9,9 @@ namespace ActorUdp.Protocol;
 /// <param name="Dialer">The dialer if its source address is valid: find or create its connection, and send the Welcome.</param>
 internal readonly record struct HelloResult(Verdict Verdict, int ReplyLength = 0, HelloInfo? Dialer = null)
 {
+    /// <summary>The process that a readable Hello names; otherwise 0.</summary>
+    public ulong Uid { get; init; }
+
     /// <summary>If the reply is a Reject, the reason and the explanation in it. The source address is valid then.</summary>
     public (RejectReason Reason, string Text)? Rejection { get; init; }
 

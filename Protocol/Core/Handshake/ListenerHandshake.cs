@@ -87,13 +87,14 @@ internal sealed class ListenerHandshake
                 MonotonicNanos.ToNanos(_settings.CookieLifetime));
         }
         if (message.Cookie.IsEmpty || verdict != Verdict.Ok)
-            return new HelloResult(verdict, WriteRetry(reply, keys, source, header, message, now));
+            return new HelloResult(verdict, WriteRetry(reply, keys, source, header, message, now)) { Uid = message.Uid };
         if ((FindTlsMismatch(message) ?? FindMismatch(message)) is { } mismatch)
         {
             var length = WriteReject(reply, header.ConnectionId, mismatch.Reason, mismatch.Text);
-            return new HelloResult(verdict, length) { Rejection = mismatch, Rejected = ToInfo(header.ConnectionId, message) };
+            var rejected = ToInfo(header.ConnectionId, message);
+            return new HelloResult(verdict, length) { Uid = message.Uid, Rejection = mismatch, Rejected = rejected };
         }
-        return new HelloResult(verdict, Dialer: ToInfo(header.ConnectionId, message));
+        return new HelloResult(verdict, Dialer: ToInfo(header.ConnectionId, message)) { Uid = message.Uid };
     }
 
     /// <summary>Checks the complete Hello that a dialer sends inside TLS.</summary>

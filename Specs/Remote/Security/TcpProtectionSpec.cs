@@ -13,9 +13,7 @@ public sealed class TcpProtectionSpec : SettingsSpec
 {
     private const string PreferUdp = "actor-udp.path = prefer-udp\n";
 
-    private static int[] Istio => [15001, 15006];
-
-    private static int[] Linkerd => [4140, 4143];
+    private static int[] Istio => [15001, 15006, 15008];
 
     [Fact]
     public async Task An_adapter_of_the_application_sees_all_messages()
@@ -70,11 +68,11 @@ public sealed class TcpProtectionSpec : SettingsSpec
     }
 
     [Theory]
-    [InlineData(new[] { 15001, 15006 }, "", PathKind.Tcp)]
-    [InlineData(new[] { 4140, 4143 }, "actor-udp.tls.mode = use", PathKind.Tcp)]
-    [InlineData(new[] { 15001, 15006 }, "actor-udp.tls.mode = require", PathKind.Auto)]
-    [InlineData(new[] { 15001, 15006 }, PreferUdp, PathKind.PreferUdp)]
-    [InlineData(new[] { 15000, 15001, 15002, 4143 }, "", PathKind.Auto)]
+    [InlineData(new[] { 15001, 15006, 15008 }, "", PathKind.Tcp)]
+    [InlineData(new[] { 15001, 15006, 15021, 15090 }, "actor-udp.tls.mode = use", PathKind.Tcp)]
+    [InlineData(new[] { 15001, 15006, 15008 }, "actor-udp.tls.mode = require", PathKind.Auto)]
+    [InlineData(new[] { 15001, 15006, 15008 }, PreferUdp, PathKind.PreferUdp)]
+    [InlineData(new[] { 15001, 15006, 15021, 4140, 4143 }, "", PathKind.Auto)]
     public void Behind_a_mesh_only_our_TLS_or_a_setting_allows_UDP(int[] ports, string settings, PathKind path)
     {
         var secret = settings.Contains("mode", StringComparison.Ordinal) ? Write("a", Old) : "";
@@ -116,7 +114,7 @@ public sealed class TcpProtectionSpec : SettingsSpec
     public void A_setting_that_needs_UDP_prevents_the_start(string setting)
     {
         var error = Assert.Throws<ConfigurationException>(
-            () => RemoteNode.Start("a", settings: setting, isClustered: true, firewall: new() { ProxyPorts = Linkerd }));
+            () => RemoteNode.Start("a", settings: setting, isClustered: true, firewall: new() { ProxyPorts = Istio }));
 
         Assert.StartsWith(setting.Split(" = ")[0], error.Message, StringComparison.Ordinal);
         Assert.Contains(PreferUdp.Trim(), error.Message, StringComparison.Ordinal);

@@ -16,6 +16,12 @@ internal interface IMembers
     /// <summary>Whether an address is that of a member or a seed node.</summary>
     bool Reserves(PeerAddress name);
 
+    /// <summary>Whether messages to a member use TCP if they can, because some member lacks ActorUdp.</summary>
+    bool PrefersTcp(PeerAddress name);
+
+    /// <summary>A node has turned out to lack ActorUdp, or has it now.</summary>
+    void OnTransportKnown();
+
     /// <summary>Who must know about the attempts to reach an address; usually nobody.</summary>
     IPeerObserver? ObserverOf(PeerAddress name);
 

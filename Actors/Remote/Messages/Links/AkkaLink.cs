@@ -420,7 +420,7 @@ internal sealed class AkkaLink(
         var queue = peer.OverflowQueue;
         var isSilent = Link.Route.State != RouteState.AkkaRemote && !peer.Snapshot.IsFirstDial && Link.Connection.IsOverdue(now);
         queue.Limits.IsSilent = isSilent;
-        queue.Limits.NoteConfirmed(Link.Connection);
+        queue.Limits.NoteConfirmed(Link.Connection, queue.HasWaiting, now);
         if (peers.Memory.CheckShortage() is { } shortSince)
             Link.Connection.HasAnsweredOrAsk(shortSince);
         if (!isSilent || peers.Memory.Missing == 0)
@@ -475,6 +475,8 @@ internal sealed class AkkaLink(
                 ? new Incarnation(peer, parameters.Uid, parameters.Features) { Lifetime = lifetimes.OfNewProcess(peer, Link) }
                 : known.Incarnation,
         };
+        if (peer.Snapshot.IsLeftToAkka != known.IsLeftToAkka)
+            members?.OnTransportKnown();
         if (state.Responds() && !known.IsConnected)
             reports.OnConnected(peer, usesUdp: !Link.Route.UsesSecondPath && !Link.UsesTcp);
     }

@@ -40,6 +40,9 @@ internal sealed class AkkaSecondPath(
     // The connection that carries the path beside UDP.
     private IBatchConnection? _connection;
 
+    // The last process that is known to take datagrams over TCP.
+    private ulong _uidWithTcp;
+
     public override RouteFacts Facts => Node is not { Peers: [_, ..] } node ? default : new()
     {
         AllowsSecondPath = node.NeedsPath && MayDialTcp,
@@ -57,6 +60,10 @@ internal sealed class AkkaSecondPath(
 
     // With Akka's own TLS settings, a failed handshake can end a node. An answer that is only overdue is no reason to risk one.
     public override bool StartsLate => _local.Tls is { Node.DialsTls: true, Node.HasMode: false };
+
+    public override bool IsPreferred => members?.PrefersTcp(Link.Peer) == true;
+
+    public override bool AllowsUdp => base.AllowsUdp && !(IsPreferred && HasTcp) && !ComesThroughProxy;
 
     // Only batches count. As Akka's messages, datagrams would make it dial again, and are slower than UDP.
     public override bool IsOpen
@@ -78,6 +85,25 @@ internal sealed class AkkaSecondPath(
     private Address? SystemBeside => _local.AllowsTcp && !Link.Peer.IsUnadvertised
         ? Node.Candidates.FirstOrDefault(peer => !Link.Connection.Answerer.Lacks(peer.Address.System))?.Address
         : null;
+
+    // Then the answers must not bypass that proxy either.
+    private bool ComesThroughProxy => Link.Route.State is not (RouteState.Udp or RouteState.UdpSilent) && Array.Exists(
+        Inbound.DialersAt(Link.Peer),
+        dialer => dialer is { IsKeptOnTcp: true, Path.Source: ActorAddress source } && socket.Connections.IsAccepted(source));
+
+    // The next process at the address may have no TCP.
+    private bool HasTcp
+    {
+        get
+        {
+            if (Link.Route.State == RouteState.Udp)
+                _uidWithTcp = 0;
+            if (Flow is null && Link.Route.State == RouteState.SecondPath)
+                _uidWithTcp = Link.Connection.RemoteUid;
+            var isReplaced = Inbound.DialersAt(Link.Peer) is [var newest, ..] && newest.Connection.Peer.Uid != _uidWithTcp;
+            return _uidWithTcp != 0 && !isReplaced;
+        }
+    }
 
     private IPeerObserver? Observer => members?.ObserverOf(Link.Peer);
 
@@ -214,7 +240,7 @@ internal sealed class AkkaSecondPath(
 
     protected override void OnProbed(bool responds)
     {
-        if (Link.UsesTcp)
+        if (Link.UsesTcp && (responds || !Inbound.KeepsOnTcp(Link.Peer)))
             Array.ForEach(Node.Peers, peer => reports.OnProbed(peer, responds, Link.Locator.HasSmallMtu));
     }
 
@@ -300,6 +326,11 @@ internal sealed class AkkaSecondPath(
         {
             Link.Route.OnSecondPathNotNeeded();
             OnNotNeeded();
+            return;
+        }
+        if (result.Runs && Link.Route.TryEndEarlyAttempt(began, now))
+        {
+            Keep(null);
             return;
         }
         if (result.IsClosed)

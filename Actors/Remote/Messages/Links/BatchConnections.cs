@@ -64,6 +64,9 @@ internal sealed class BatchConnections
     /// <summary>Whether datagrams to this very object are answers to batches.</summary>
     public bool IsAnswer(ActorAddress to) => _arrivals.TryGetValue(to, out _);
 
+    /// <summary>Whether the datagrams from this very object arrive on a connection that the other node has opened.</summary>
+    public bool IsAccepted(ActorAddress source) => _arrivals.TryGetValue(source, out var connection) && !connection.IsDialed;
+
     /// <summary>Datagrams arrive on a connection. What is sent to this very object is an answer to them.</summary>
     public void OnArrival(ActorAddress source, IBatchConnection connection) => _arrivals.Add(source, connection);
 

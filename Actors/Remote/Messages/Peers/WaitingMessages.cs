@@ -35,8 +35,9 @@ internal sealed class WaitingMessages(
     private int _objects;
     private volatile bool _confirmsBacklog;
 
-    // What the peer had confirmed when its backlog began.
+    // What the peer had confirmed when its send queues were last empty, and when nothing last waited before them.
     private long _confirmedBefore;
+    private long _emptyAt;
 
     /// <summary>What waits outside the send queues.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
@@ -166,14 +167,18 @@ internal sealed class WaitingMessages(
     public WaitingObject? TryAwaitFormat(object message) => IsSilent || !MayAnswer ? null : TryAddObject(message);
 
     /// <summary>
-    /// Called in each turn of the sender. A peer that has stopped needs a while to become silent, but confirms nothing.
+    /// Called in each turn of the sender. A peer that has stopped needs a while to become silent. But it confirms nothing, and
+    /// isn't heard after its backlog has begun.
     /// </summary>
-    public void NoteConfirmed(OutboundConnection connection)
+    public void NoteConfirmed(OutboundConnection connection, bool hasWaiting, MonotonicNanos now)
     {
         var confirmed = connection.Transfer.Delivered;
         if (connection.IsDrained)
             _confirmedBefore = confirmed;
-        _confirmsBacklog = confirmed != _confirmedBefore;
+        if (!hasWaiting)
+            _emptyAt = now.Value;
+        var isHeard = memory.IsSmall(Bytes) ? HeardAt > _emptyAt : connection.HasAnsweredOrAsk(_emptyAt + 1);
+        _confirmsBacklog = isHeard && confirmed != _confirmedBefore;
     }
 
     /// <summary>A record no longer waits.</summary>

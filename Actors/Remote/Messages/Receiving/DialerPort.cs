@@ -95,6 +95,10 @@ internal sealed class DialerPort(LocalNode local, InboundLink link, Action onEnd
                 _probe = new(
                     local.Core.ConnectionFactory, local.Core.Sockets, link.Peer, port, uid => OnAnswer(port, uid, heardAt));
                 _probe.Send();
+
+                // Another process there only answers after that.
+                if (_own is not null)
+                    _ = PortKnock.VisitAsync(local.Services, link.Peer, port);
             }
             catch (Exception e) when (e is SocketException or ObjectDisposedException)
             {

@@ -89,7 +89,9 @@ internal sealed class Listener(
         while (handshakes.PollAccepted(now, out var exchange) is { } connection)
         {
             services.Mesh.Look();
-            OnAccepted(inbound.Add(connection, (exchange as TlsExchange)?.PeerThumbprint));
+            var accepted = inbound.Add(connection, (exchange as TlsExchange)?.PeerThumbprint);
+            handshakes.Gate.OnAccepted(accepted);
+            OnAccepted(accepted);
         }
 
         // 3. Report the others.

@@ -10,11 +10,12 @@ namespace ActorUdp.Endpoints;
 /// <param name="services">Those of this node.</param>
 /// <param name="identity">That of this node.</param>
 /// <param name="connections">Those of this node.</param>
+/// <param name="gate">Decides who gets an answer over UDP.</param>
 /// <param name="refused">Knows the processes that this node refuses.</param>
 /// <param name="link">The link of the listener actor.</param>
 internal sealed class Handshakes(
-    NodeServices services, OwnIdentity identity, ConnectionTable<EndpointLink, InboundLink> connections, RefusedPeers refused,
-    EndpointLink link)
+    NodeServices services, OwnIdentity identity, ConnectionTable<EndpointLink, InboundLink> connections, UdpGate gate,
+    RefusedPeers refused, EndpointLink link)
 {
     // A refused dialer repeats its Hello, so one that doesn't fit is noticed later.
     private const int MaximumRefusals = 256;
@@ -23,6 +24,8 @@ internal sealed class Handshakes(
 
     /// <summary>Decides about dialers. Null until <see cref="Start"/>.</summary>
     public Endpoint<EndpointLink, InboundLink> Endpoint { get; private set; } = null!;
+
+    public UdpGate Gate => gate;
 
     /// <summary>Wakes the listener actor, and queues the datagrams of TLS handshakes for it.</summary>
     public EndpointLink Link => link;

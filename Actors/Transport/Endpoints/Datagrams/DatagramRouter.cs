@@ -58,7 +58,7 @@ internal sealed class DatagramRouter(
             else if (header.Type == PacketType.Retry && probes.TryGetValue(header.ConnectionId, out var probe))
                 verdict = OnProbeAnswered(datagram, probe);
             else
-                verdict = Answer(datagram, header, source);
+                verdict = Answer(datagram, header, source, ref _limits);
         }
         if (verdict != Verdict.Ok)
             services.Counters.Count(verdict);
@@ -101,12 +101,29 @@ internal sealed class DatagramRouter(
             _touched.Add(link);
     }
 
+    private bool IsKeptOut(ReadOnlySpan<byte> datagram, PacketHeader header, SocketAddress source, in HelloResult result)
+    {
+        var path = ArrivalPath.Copy(socket, source);
+        if (handshakes.Gate.Admits(result, path))
+            return false;
+        var hello = datagram.ToArray();
+        return handshakes.Gate.TryKeepOut(result.Uid, path.Host!, () =>
+        {
+            var limits = default(BatchLimits);
+            Answer(hello, header, path.Source, ref limits);
+        });
+    }
+
+    // Any thread may call it, with limits of its own.
     [SkipLocalsInit]
-    private Verdict Answer(ReadOnlySpan<byte> datagram, in PacketHeader header, SocketAddress source)
+    private Verdict Answer(ReadOnlySpan<byte> datagram, in PacketHeader header, SocketAddress source, ref BatchLimits limits)
     {
         Span<byte> reply = stackalloc byte[Datagram.HelloMinimumSize];
         var endpoint = handshakes.Endpoint;
-        var result = endpoint.Answer(datagram, header, source.Buffer.Span[..source.Size], services.Clock.Now, ref _limits, reply);
+        var result = endpoint.Answer(datagram, header, source.Buffer.Span[..source.Size], services.Clock.Now, ref limits, reply);
+        var hasEffect = result.ReplyLength > 0 || result.Dialer is not null;
+        if (header.Type == PacketType.Hello && hasEffect && IsKeptOut(datagram, header, source, result))
+            return result.Verdict;
         if (result.ReplyLength > 0)
         {
             if (header.Type != PacketType.Hello)

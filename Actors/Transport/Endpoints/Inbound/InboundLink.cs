@@ -19,6 +19,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
     private long _heardAt = long.MinValue / 2;
     private long _succeededAt = long.MinValue;
     private int _stuckSenders;
+    private volatile bool _isKeptOut;
     private ConcurrentQueue<Action>? _afterDelivery;
 
     public InboundLink(
@@ -31,6 +32,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
         connection.Memory.Wake = Wake;
         Peer = NameOf(connection);
         Path = (ArrivalPath)connection.ValidatedPath!;
+        HasUsedUdp = !Path.IsTcp;
         AcceptedAt = services.Clock.Now.Value;
         Host = HostCounts.HostOf(Path.Source);
         Introducer = new Introducer(Host, Peer, links.Introductions, services.Settings);
@@ -65,6 +67,11 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
 
     /// <summary>The validated path to the peer, which acknowledgements take.</summary>
     public ArrivalPath Path { get; private set; }
+
+    public bool HasUsedUdp { get; private set; }
+
+    /// <summary>Whether it uses TCP because this node doesn't answer its dialer over UDP.</summary>
+    public bool IsKeptOnTcp => _isKeptOut && !HasUsedUdp;
 
     /// <summary>
     /// Whether it arrives on a flow that the peer has opened. One that began on a flow of this node may have moved.
@@ -171,6 +178,9 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
         Wake();
     }
 
+    /// <summary>Its dialer has sent a Hello over UDP, from an address that hasn't reached the TCP port.</summary>
+    public void OnKeptOut() => _isKeptOut = true;
+
     /// <summary>Another connection from the peer's address was accepted.</summary>
     public void OnSuccessor(InboundLink next)
     {
@@ -191,6 +201,7 @@ internal sealed class InboundLink : EndpointLink, IInboundLink
         if (ReferenceEquals(Path, Connection.ValidatedPath))
             return false;
         Path = (ArrivalPath)Connection.ValidatedPath!;
+        HasUsedUdp |= !Path.IsTcp;
         return true;
     }
 

@@ -13,10 +13,19 @@ internal sealed class InboundLinks(
     // The newest first. Changed under its own lock.
     private readonly ConcurrentDictionary<PeerAddress, InboundLink[]> _dialers = new();
 
+    // Changed under the same lock.
+    private readonly ConcurrentDictionary<ulong, InboundLink[]> _processes = new();
+
     public Introductions Introductions { get; } = new();
 
     /// <summary>The connections whose dialers advertise an address, or have it as their alias. The newest first.</summary>
     public InboundLink[] DialersAt(PeerAddress peer) => _dialers.GetValueOrDefault(peer, []);
+
+    /// <summary>The connections whose dialers name a UID.</summary>
+    public InboundLink[] OfProcess(ulong uid) => _processes.GetValueOrDefault(uid, []);
+
+    /// <summary>Whether the node at an address uses TCP because this one doesn't answer it over UDP.</summary>
+    public bool KeepsOnTcp(PeerAddress peer) => Array.Exists(DialersAt(peer), dialer => dialer.IsKeptOnTcp);
 
     /// <summary>
     /// The connection whose flow leads to a peer without an address. A process may have left earlier ones behind.
@@ -71,6 +80,7 @@ internal sealed class InboundLinks(
         {
             foreach (var name in NamesOf(link))
                 _dialers[name] = [link, .. DialersAt(name)];
+            _processes[connection.Peer.Uid] = [link, .. OfProcess(connection.Peer.Uid)];
         }
         connections.Add(link);
         return link;
@@ -86,13 +96,8 @@ internal sealed class InboundLinks(
         lock (_dialers)
         {
             foreach (var name in NamesOf(link))
-            {
-                var others = Array.FindAll(DialersAt(name), other => other != link);
-                if (others is [])
-                    _dialers.TryRemove(name, out _);
-                else
-                    _dialers[name] = others;
-            }
+                RemoveFrom(_dialers, name, link);
+            RemoveFrom(_processes, link.Connection.Peer.Uid, link);
         }
         link.OnDelivered(int.MaxValue);
     }
@@ -100,6 +105,16 @@ internal sealed class InboundLinks(
     public IEnumerator<InboundLink> GetEnumerator() => connections.Inbound.GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    private static void RemoveFrom<T>(ConcurrentDictionary<T, InboundLink[]> table, T key, InboundLink link)
+        where T : notnull
+    {
+        var others = Array.FindAll(table.GetValueOrDefault(key, []), other => other != link);
+        if (others is [])
+            table.TryRemove(key, out _);
+        else
+            table[key] = others;
+    }
 
     private static PeerAddress[] NamesOf(InboundLink link) => link.Alias is { } alias ? [link.Peer, alias] : [link.Peer];
 }

@@ -2,6 +2,7 @@ using ActorUdp.Configuration;
 using ActorUdp.Diagnostics;
 using ActorUdp.Protocol.Wire;
 using ActorUdp.Security;
+using ActorUdp.Sockets;
 
 namespace ActorUdp.Endpoints;
 
@@ -41,6 +42,12 @@ internal interface IRemoting
 
     /// <summary>Whether the node only listens on loopback, because no setting gives it an address.</summary>
     bool IsConfined { get; }
+
+    /// <summary>Who may dial this node over UDP; null: anybody.</summary>
+    TcpVisitors? Visitors { get; }
+
+    /// <summary>Whether Akka has a transport over TCP.</summary>
+    bool UsesTcpPort { get; }
 
     /// <summary>The setting that needs UDP; null if there is none.</summary>
     string? NeedForUdp { get; }
@@ -86,6 +93,9 @@ internal interface IRemoting
 
     /// <summary>Whether a member of the cluster has an address and a UID. Thread-safe.</summary>
     bool IsMember(PeerAddress peer, ulong uid);
+
+    /// <summary>Does what the TCP port of a node expects before a connection without messages ends. Thread-safe.</summary>
+    Task EndVisitAsync(ITcpConnection connection, PeerAddress peer);
 
     /// <summary>The UDP port can't be bound. The transport continues without UDP, and tries again.</summary>
     void OnBindFailed(BindException cause);

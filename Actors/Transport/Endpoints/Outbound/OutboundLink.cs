@@ -63,6 +63,7 @@ internal sealed class OutboundLink : EndpointLink
         _secondPath = parts.NewSecondPath(this);
         _dialing = new PeerDialing(new PeerRoute(parts.Timeouts, services.Clock.Now), _secondPath, Locator.HasHostName);
         Turn = new PeerTurn(Owner, _dialing, services.Protocol, services.Clock.Now);
+        Knock = new PortKnock(services, peer, Turn, Post);
     }
 
     /// <summary>Raised in each turn before datagrams are sent, so that consensus engines can queue their batches.</summary>
@@ -92,6 +93,8 @@ internal sealed class OutboundLink : EndpointLink
     public SecondPath SecondPath => Owner.Checked(_secondPath);
 
     public PeerLocator Locator { get; }
+
+    public PortKnock Knock { get; }
 
     /// <summary>How a reason names the peer. It only says <c>udp://</c> if this node uses UDP.</summary>
     public string Label => Locator.HasUdp ? Name.ToString() : Name.HostAndPort;

@@ -45,6 +45,9 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     // The last socket that can't be used any more.
     private volatile IDatagramSocket? _broken;
 
+    // The address at which the peer has accepted the connection over UDP. It may dial back from there.
+    private (IPEndPoint At, IDisposable? Visit)? _accepted;
+
     /// <summary>The peer's last known address.</summary>
     public IPEndPoint? EndPoint { get; private set; }
 
@@ -69,6 +72,13 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     // one.
     private bool IsOpening => _next is not null && (_socket is null || MustReplaceSocket);
 
+    // Other hosts can name any address to the users of channels. Their own one lets this node in anyway.
+    private bool MayKnock => _secondPath is null && _flow is null && (link.IsRequested || link.AkkaLink?.IsUsed == true);
+
+    // The system chooses the source of an own socket as it does for TCP.
+    private IPAddress? SharedSource =>
+        _own is null && listener.LocalEndPoint.Address is var bound && !AdvertisedAddress.IsAny(bound) ? bound : null;
+
     private bool IsBroken => _own is not null && ReferenceEquals(_broken, _own.Socket);
 
     private bool HasLostFile => _own?.Socket.LocalEndPoint is UnixEndPoint { Exists: false };
@@ -90,6 +100,10 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         if (IsOpening)
             link.Dialing.OnSocketDelayed();
         ReportStuck(FindStuckFlow(connection, now));
+        if (!connection.IsSearching)
+            link.Knock.OnSearchEnded();
+        if (connection.RemoteConnectionId == 0)
+            NoteAccepted(null);
         return isReady;
     }
 
@@ -142,7 +156,10 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
             sent = 0;
             return SendOutcome.Lost;
         }
-        if (_usesSpare && PacketHeader.TypeOf(batch) == PacketType.Hello
+        var isHello = PacketHeader.TypeOf(batch) == PacketType.Hello;
+        if (isHello && MayKnock && EndPoint is { } port and not UnixEndPoint)
+            link.Knock.OnHello(port, SharedSource);
+        if (_usesSpare && isHello
             && _spare!.Socket.SendTo(batch[..segment], _spare.EndPoint.Serialize()) == SocketError.Success)
         {
             _services.Counters.Sent(segment);
@@ -199,6 +216,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
     {
         CloseOwn();
         ReportStuck(null);
+        NoteAccepted(null);
         _socket = null;
         _chosen = null;
         _secondPath = null;
@@ -281,6 +299,14 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         flow?.CountStuckSender(1);
     }
 
+    private void NoteAccepted(IPEndPoint? at)
+    {
+        if (ReferenceEquals(at, _accepted?.At))
+            return;
+        _accepted?.Visit?.Dispose();
+        _accepted = at is null or UnixEndPoint ? null : (at, _services.Remoting?.Visitors?.Add(at.Address));
+    }
+
     private void CloseOwn()
     {
         _own?.Socket.Dispose();
@@ -328,6 +354,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         {
             _hint = null;
             _own?.HasWorked = true;
+            NoteAccepted(EndPoint);
             if (_spare is not null)
                 CloseSpare();
         }

@@ -54,6 +54,8 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
 
     public abstract bool IsOpen { get; }
 
+    public virtual bool IsPreferred => false;
+
     /// <summary>Where data travels while TCP is chosen. Only valid after <see cref="IsOpen"/>.</summary>
     public ArrivalPath? Beside { get; protected set; }
 
@@ -66,6 +68,8 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
     public abstract void Try();
 
     public abstract void Open();
+
+    public virtual void UseOpen() => Path = Beside;
 
     public virtual void Leave()
     {
