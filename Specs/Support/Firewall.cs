@@ -40,6 +40,9 @@ internal sealed class Firewall
     /// <summary>The address from which other nodes seem to connect, and where nothing answers; null: their own.</summary>
     public IPAddress? Nat { get; init; }
 
+    /// <summary>Whether their TCP doesn't come from the address of the <see cref="Nat"/>, as behind a proxy.</summary>
+    public bool HasTcpProxy { get; init; }
+
     /// <summary>
     /// The TCP ports on which the node sees other programs, such as the proxy of a mesh. Real ones would affect other specs.
     /// </summary>
@@ -72,7 +75,7 @@ internal sealed class Firewall
         // Akka calls it again when its settings change.
         if (TransportEnvironment.Of(system).Time != _clock)
         {
-            IDatagramNetwork network = Nat is null ? Network : new NatNetwork(Network, Nat);
+            IDatagramNetwork network = Nat is null ? Network : new NatNetwork(Network, Nat, HasTcpProxy);
             UdpTransport.UseEnvironment(system, TransportEnvironment.System with { Network = network, Time = _clock });
         }
         return [];
@@ -129,8 +132,10 @@ internal sealed class Firewall
     }
 
     /// <summary>No datagram leaves loopback.</summary>
-    private sealed class NatNetwork(IDatagramNetwork inner, IPAddress nat) : IDatagramNetwork
+    private sealed class NatNetwork(IDatagramNetwork inner, IPAddress nat, bool hasTcpProxy) : IDatagramNetwork
     {
+        public ITcpNetwork Tcp { get; } = hasTcpProxy ? inner.Tcp : new NatTcp(inner.Tcp, nat);
+
         public IDatagramSocket Bind(IPEndPoint local, SocketBuffers buffers, int maximumDatagram) =>
             new NatSocket(inner.Bind(local, buffers, maximumDatagram), nat);
 
@@ -139,6 +144,46 @@ internal sealed class Firewall
             new Firewall { IsClosed = remote.Address.Equals(nat) });
 
         public Task<IPAddress[]> Resolve(string host) => inner.Resolve(host);
+    }
+
+    private sealed class NatTcp(ITcpNetwork inner, IPAddress nat) : ITcpNetwork
+    {
+        public Task<IPAddress[]> Resolve(string host) => inner.Resolve(host);
+
+        public async Task<ITcpConnection> ConnectAsync(
+            IPAddress[] addresses, int port, IPAddress? source, CancellationToken cancellationToken)
+        {
+            if (addresses.Contains(nat))
+                await Task.Delay(Timeout.Infinite, cancellationToken);
+            return await inner.ConnectAsync(addresses, port, source, cancellationToken);
+        }
+
+        public ITcpListener Listen(IPEndPoint local, int backlog, Action<System.Net.Sockets.Socket> configure) =>
+            new NatListener(inner.Listen(local, backlog, configure), nat);
+    }
+
+    private sealed class NatListener(ITcpListener inner, IPAddress nat) : ITcpListener
+    {
+        public int Port => inner.Port;
+
+        public async Task<ITcpConnection> AcceptAsync() => new NatConnection(await inner.AcceptAsync(), nat);
+
+        public void Dispose() => inner.Dispose();
+    }
+
+    private sealed class NatConnection(ITcpConnection inner, IPAddress nat) : ITcpConnection
+    {
+        public Stream Stream => inner.Stream;
+
+        public IPEndPoint Remote => new(nat, inner.Remote.Port);
+
+        public bool IsSilent => inner.IsSilent;
+
+        public void Configure(Action<System.Net.Sockets.Socket> configure) => inner.Configure(configure);
+
+        public void EndSending() => inner.EndSending();
+
+        public void Dispose() => inner.Dispose();
     }
 
     private sealed class NatSocket(IDatagramSocket inner, IPAddress nat) : FaultySocket(inner), IDatagramHandler

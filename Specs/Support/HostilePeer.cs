@@ -47,6 +47,7 @@ internal sealed class HostilePeer : IDisposable
         {
             _socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
             _socket.Bind(new IPEndPoint(IPAddress.Parse(local), 0));
+            VisitTcpPort(IPAddress.Parse(local), target);
         }
         uid = uid == 0 ? NewId() : uid;
 
@@ -124,6 +125,21 @@ internal sealed class HostilePeer : IDisposable
         _socket.Dispose();
         if (file is not null)
             UnixSocketFile.Remove(file);
+    }
+
+    // An Akka node only answers after that.
+    private static void VisitTcpPort(IPAddress local, IPEndPoint target)
+    {
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            socket.Bind(new IPEndPoint(local, 0));
+            socket.Connect(target);
+        }
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionRefused)
+        {
+            // The node has no TCP port.
+        }
     }
 
     private static ulong NewId() => (ulong)Random.Shared.NextInt64(1, long.MaxValue);

@@ -12,7 +12,7 @@ internal static class ServiceMesh
 {
     // Source: istio.io, "Application Requirements" and "Ztunnel traffic redirection". A sidecar keeps the source with TPROXY.
     // Some of these ports may belong to any programs, such as other nodes.
-    private static readonly (string Name, int[] Ports)[] _meshes =
+    private static readonly (string Name, int[] Listeners)[] _meshes =
         [("Istio's ambient mode", [15001, 15006, 15008]), ("Istio's sidecar", [15001, 15006, 15021, 15090])];
 
     /// <summary>Describes the mesh; null if there is none.</summary>

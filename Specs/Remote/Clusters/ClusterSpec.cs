@@ -57,13 +57,14 @@ public sealed class ClusterSpec : IAsyncLifetime
     private async Task AssertPaths(Remoting[] kinds)
     {
         RemoteNode[] members = [.. _cluster.Members];
+        var ofSwitched = kinds.Contains(Remoting.DotNetty) ? RemotePath.Tcp : RemotePath.Udp;
         for (var from = 0; from < members.Length; from++)
         {
             for (var to = 0; to < members.Length; to++)
             {
                 if (from != to && kinds[from] == Remoting.Udp)
                 {
-                    var path = kinds[to] == Remoting.Udp ? RemotePath.Udp : RemotePath.AkkaRemote;
+                    var path = kinds[to] == Remoting.Udp ? ofSwitched : RemotePath.AkkaRemote;
                     await members[from].HasPath(members[to].Address, path);
                 }
             }

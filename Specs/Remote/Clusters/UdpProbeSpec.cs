@@ -10,7 +10,7 @@ public sealed class UdpProbeSpec : NodesSpec
     [Fact]
     public async Task It_gets_answers_after_its_socket_has_stopped_receiving()
     {
-        var member = Start("member", Remoting.Udp);
+        var member = Start("member", Remoting.Udp, "actor-udp.path = udp");
         var target = UdpTransport.Get(member.System);
         var sockets = 0;
 

@@ -29,7 +29,7 @@ public sealed class TcpVisitorsSpec : NodesSpec
     [Fact]
     public async Task Datagrams_from_another_address_than_TCP_get_no_answer_and_the_node_is_healthy()
     {
-        var server = Start("server", Remoting.Udp, firewall: new() { Nat = IPAddress.Parse("127.0.0.9") });
+        var server = Start("server", Remoting.Udp, firewall: new() { Nat = IPAddress.Parse("127.0.0.9"), HasTcpProxy = true });
         var warnings = server.Subscribe(typeof(Warning));
         var client = Start("client", Remoting.Udp);
 
