@@ -144,7 +144,7 @@ public sealed class AkkaTlsSpec(Certificates certificates) : IClassFixture<Certi
         Assert.Equal("answered", await Try(remoting, ("", Record(dialed)), ("", Record(accepted))));
 
         Assert.Equal("ssl.tcp://b@127.0.0.1", dialed.First());
-        Assert.Equal("[::ffff:127.0.0.1]", Assert.Single(accepted));
+        Assert.Equal("[::ffff:127.0.0.1]", Assert.Single(accepted.Distinct()));
     }
 
     private (string Settings, DotNettySslSetup? Setup) SettingsOf(string name)

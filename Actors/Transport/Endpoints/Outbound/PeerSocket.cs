@@ -157,7 +157,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
             return SendOutcome.Lost;
         }
         var isHello = PacketHeader.TypeOf(batch) == PacketType.Hello;
-        if (isHello && MayKnock && EndPoint is { } port and not UnixEndPoint)
+        if (isHello && MayKnock && EndPoint is { } port and not UnixEndPoint && !DialsBack(port))
             link.Knock.OnHello(port, SharedSource);
         if (_usesSpare && isHello
             && _spare!.Socket.SendTo(batch[..segment], _spare.EndPoint.Serialize()) == SocketError.Success)
@@ -233,6 +233,13 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         var error = tcp.Socket.SendBatch(batch, parts, segment, tcp.Source, out sent);
         return error is SocketError.Success or SocketError.WouldBlock ? error : SocketError.Shutdown;
     }
+
+    /// <summary>Whether this node has accepted a new process from an address. That one then needs no visit.</summary>
+    private bool DialsBack(IPEndPoint port) => Array.Exists(
+        inbound.DialersAt(link.Peer),
+        dialer => dialer is { IsActive: true, Path: { IsTcp: false, Host: { } host } }
+            && dialer.Connection.Peer.Uid != link.Connection.RemoteUid
+            && host.MapToIPv6().Equals(port.Address.MapToIPv6()));
 
     private long ReceivedOverTcp()
     {

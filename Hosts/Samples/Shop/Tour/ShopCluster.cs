@@ -89,16 +89,19 @@ internal sealed class ShopCluster(MemberOptions options, CancellationToken cance
         return $"Shards: {string.Join(", ", names.Zip(shards, (name, node) => $"{name} has {string.Join(' ', node)}"))}.";
     }
 
-    /// <summary>Waits until messages between nodes with ActorUdp use UDP, and describes the path of each pair.</summary>
+    /// <summary>Waits until messages between nodes with ActorUdp have their path, and describes that of each pair.</summary>
     public async Task<string> WaitForPathsAsync()
     {
         var pairs = _cluster.Running.SelectMany((a, i) => _cluster.Running.Skip(i + 1).Select(b => (A: a, B: b)))
             .ToLookup(pair => pair.A.Options.UsesActorUdp && pair.B.Options.UsesActorUdp);
-        foreach (var (a, b) in pairs[true])
-            await UntilAsync($"datagrams between {a.Name} and {b.Name}", async () => await IsUdp(a, b) && await IsUdp(b, a));
-        return $"UDP: {Join(pairs[true])}. DotNetty: {Join(pairs[false])}.";
 
-        static async Task<bool> IsUdp(Member from, Member to) => (string?)(await from.DoAsync("paths"))[to.Address] == "Udp";
+        // The members use TCP until the last one has ActorUdp.
+        var path = pairs[false].Any() ? "Tcp" : "Udp";
+        foreach (var (a, b) in pairs[true])
+            await UntilAsync($"the path between {a.Name} and {b.Name}", async () => await Has(a, b) && await Has(b, a));
+        return $"ActorUdp over {path.ToUpperInvariant()}: {Join(pairs[true])}. DotNetty: {Join(pairs[false])}.";
+
+        async Task<bool> Has(Member from, Member to) => (string?)(await from.DoAsync("paths"))[to.Address] == path;
 
         static string Join(IEnumerable<(Member A, Member B)> pairs) =>
             string.Join(", ", pairs.Select(pair => $"{pair.A.Name}-{pair.B.Name}").DefaultIfEmpty("none"));
