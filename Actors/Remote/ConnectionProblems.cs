@@ -63,8 +63,8 @@ internal sealed class ConnectionProblems(
     }
 
     // The log has said why.
-    private bool MustUseTcp(Address node) =>
-        AkkaAddresses.TryToPeer(node, out var name) && (cluster?.PrefersTcp(name) == true || local.Inbound.KeepsOnTcp(name));
+    private bool MustUseTcp(Address node) => peers.Find(node) is { Name: var name } peer
+        && (peer.Snapshot.Link?.HasPreferredTcp == true || cluster?.PrefersTcp(name) == true || local.Inbound.KeepsOnTcp(name));
 
     // Never fatal: this node works, and a load balancer must not remove all nodes because one has failed.
     private IEnumerable<Problem> OfAnswers(RemotePeer[] nodes, RemotePeerStatus[] known)

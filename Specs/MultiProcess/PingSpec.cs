@@ -23,6 +23,19 @@ public sealed class PingSpec
         Assert.Empty(ping.Errors);
     }
 
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task It_names_the_TCP_port_if_that_is_closed_and_UDP_is_silent()
+    {
+        using var silent = new UdpClient(new IPEndPoint(IPAddress.Loopback, Ports.Reserve()));
+        var port = ((IPEndPoint)silent.Client.LocalEndPoint!).Port;
+
+        await using var ping = CommandProcess.Run("ping", $"127.0.0.1:{port}", "--count", "1");
+
+        Assert.Equal(1, (await ping.End()).ExitCode);
+        Assert.Contains($"Its TCP port {port} doesn't accept", ping.Errors, StringComparison.Ordinal);
+    }
+
     [LinuxFact]
     public async Task It_tries_batches()
     {

@@ -21,6 +21,7 @@ internal sealed class ClusterPeers(
 
     // The other members that have joined, and aren't removed.
     private readonly HashSet<UniqueAddress> _added = [];
+    private bool _isLeaving;
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -37,6 +38,8 @@ internal sealed class ClusterPeers(
     protected override void OnReceive(object message)
     {
         failed.OnEvent(message);
+        if (message is ClusterEvent.IMemberEvent { Member: var own } && own.UniqueAddress.Equals(_cluster.SelfUniqueAddress))
+            _isLeaving = own.Status is MemberStatus.Exiting or MemberStatus.Down or MemberStatus.Removed;
         switch (message)
         {
             case RemovedBy by when tests?.Find(by.Name) is { IsCut: true } cut:
@@ -73,6 +76,10 @@ internal sealed class ClusterPeers(
                 }
                 break;
         }
+
+        // For a node that ends, Akka removes all members.
+        if (_cluster.IsTerminated || _isLeaving)
+            return;
         if (message is ClusterEvent.IMemberEvent or TransportKnown or Tick)
             mixed.Update(_added);
     }

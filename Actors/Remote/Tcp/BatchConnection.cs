@@ -58,7 +58,10 @@ internal sealed class BatchConnection : AssociationHandle, IHandleEventListener,
         var isOfferDue = mayOffer && !_hasOffered && _socket.Connections.AreOffered;
         var offers = isOfferDue && PduInternals.OriginIn(payload) is not null;
         if (!_inner.Write(offers ? BatchFrames.AddOffer(payload, _maximumFrame) : payload))
-            return false;
+        {
+            // Until a dialer has written its first frame, Akka ignores the end of the connection, and tries for 15 s.
+            return IsDialed && PduInternals.OriginIn(payload) is not null;
+        }
         _hasOffered |= offers;
         if (PduInternals.IsMessage(payload.Span))
             OnUsedByAkka();

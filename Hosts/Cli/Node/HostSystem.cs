@@ -96,12 +96,15 @@ internal sealed class HostSystem : IAsyncDisposable
         }
         catch (PeerUnavailableException e)
         {
-            if (e.Reason != UnavailableReason.Timeout || Transport.Core.Outbound.Find(peer)?.Knock.IsUnanswered != true)
-                throw new PeerFailedException(e);
-            throw new PeerFailedException(
-                e,
-                $". Its TCP port {peer.Port} doesn't accept a connection from this machine either. An Akka node only answers "
-                + "over UDP after that port has. If the node runs, check the firewall's rules for TCP");
+            var isPortOpen = e.Reason == UnavailableReason.Timeout ? Transport.Core.Outbound.Find(peer)?.Knock.IsPortOpen : null;
+            throw new PeerFailedException(e, isPortOpen switch
+            {
+                false => $". Its TCP port {peer.Port} doesn't accept a connection from this machine either. An Akka node only "
+                    + "answers addresses that have reached that port. If the node runs, check the firewall's rules for TCP",
+                true => $". Its TCP port {peer.Port} accepts connections. Check that UDP is open, and that no proxy is in front "
+                    + "of that port, because an Akka node keeps UDP closed behind one",
+                null => "",
+            });
         }
     }
 

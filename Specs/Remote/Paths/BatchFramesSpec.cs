@@ -1,9 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
 using ActorUdp.Remote;
+using ActorUdp.Remote.Internals;
 using ActorUdp.Remote.Messages;
 using ActorUdp.Remote.Tcp;
 using ActorUdp.Sockets;
+using Google.Protobuf;
 
 namespace ActorUdp.Specs.Remote.Paths;
 
@@ -15,6 +17,17 @@ public sealed class BatchFramesSpec : TwoPathsSpec
     private const string Tuned = RemoteNode.FewThreads;
 
     private static readonly Address _node = Address.Parse("akka.tcp://s@a:1");
+
+    /// <summary>Akka would try it again for 15 s, and ignore the end of the connection meanwhile.</summary>
+    [Fact]
+    public void The_first_frame_counts_as_written_if_a_proxy_has_already_closed_the_connection()
+    {
+        var socket = NodeWiring.Of(Start("a", Tcp).System)!.Links.Socket;
+        var connection = new BatchConnection(new ClosedHandle(), socket, maximumFrame: 128_000, dialed: _node);
+
+        Assert.True(connection.Write(ByteString.CopyFrom(PduInternals.Associate(_node))));
+        Assert.False(connection.Write(ByteString.CopyFrom(PduInternals.Heartbeat)));
+    }
 
     [Theory]
     [InlineData("", true)]
@@ -241,5 +254,15 @@ public sealed class BatchFramesSpec : TwoPathsSpec
         public void OnNetworkError(SocketError error) => Assert.Fail($"{error}");
 
         public void OnStopped(Exception cause) => Assert.Fail($"{cause}");
+    }
+
+    private sealed class ClosedHandle() : Akka.Remote.Transport.AssociationHandle(_node, _node)
+    {
+        public override bool Write(ByteString payload) => false;
+
+        [Obsolete("Only for Akka.")]
+        public override void Disassociate()
+        {
+        }
     }
 }

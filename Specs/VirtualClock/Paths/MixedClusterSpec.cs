@@ -27,7 +27,9 @@ public sealed class MixedClusterSpec
 
         foreach (var path in (RemotePath[])[RemotePath.Udp, RemotePath.Tcp])
         {
-            await network.Until(network.Stop("c"), _limit);
+            var stopped = network.Stop("c");
+            await network.Until(() => stopped.IsCompleted || HasTcpProblem(), _limit);
+            Assert.False(HasTcpProblem());
             network.UseAkkaAlone("c", path == RemotePath.Tcp);
             await network.Restart("c");
             await network.Until(() => Cluster.Get(network["c"].System).SelfMember.Status == MemberStatus.Up, _limit);
@@ -35,6 +37,8 @@ public sealed class MixedClusterSpec
 
             Assert.Equal((path, path), Paths(network, "a", "b"));
         }
+
+        bool HasTcpProblem() => NodeProblem.Of(network["a"].System).Any(problem => problem.Kind == "uses_tcp");
     }
 
     [Theory]

@@ -99,7 +99,7 @@ internal sealed class AkkaSecondPath(
             if (Link.Route.State == RouteState.Udp)
                 _uidWithTcp = 0;
             if (Flow is null && Link.Route.State == RouteState.SecondPath)
-                _uidWithTcp = Link.Connection.RemoteUid;
+                (_uidWithTcp, WasPreferred) = (Link.Connection.RemoteUid, true);
             var isReplaced = Inbound.DialersAt(Link.Peer) is [var newest, ..] && newest.Connection.Peer.Uid != _uidWithTcp;
             return _uidWithTcp != 0 && !isReplaced;
         }
@@ -223,6 +223,12 @@ internal sealed class AkkaSecondPath(
         Forget();
         Keep(null);
         reached.Remove(Link);
+    }
+
+    public override void UseOpen()
+    {
+        base.UseOpen();
+        _local.Log.Info("Messages to {Node} use TCP, because a member lacks ActorUdp.", SystemBeside);
     }
 
     public override void Leave()

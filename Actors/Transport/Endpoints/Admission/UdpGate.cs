@@ -12,15 +12,17 @@ internal sealed class UdpGate(NodeServices services, InboundLinks inbound)
 {
     private bool _hasNamedProxy;
 
-    /// <summary>Whether a Hello may be answered. Otherwise, <see cref="TryKeepOut"/> must follow.</summary>
+    public bool Guards(IDatagramSocket socket) => services.Remoting?.Visitors is not null && !socket.IsOverTcp;
+
+    /// <summary>Whether a Hello at a guarded socket may be answered.</summary>
     public bool Admits(in HelloResult hello, ArrivalPath path)
     {
-        if (services.Remoting?.Visitors is not { } visitors || path.Socket.IsOverTcp || path.Host is not { } host)
+        if (path.Host is not { } host)
             return true;
 
         // Such a process may ask who runs here, and renew its keys. A new connection needs the TCP port again.
         var dialer = hello.Dialer;
-        return visitors.Contains(host) || Array.Exists(
+        return services.Remoting!.Visitors!.Contains(host) || Array.Exists(
             inbound.OfProcess(hello.Uid),
             link => link.HasUsedUdp && (dialer is null || dialer.ConnectionId == link.Connection.Peer.ConnectionId));
     }

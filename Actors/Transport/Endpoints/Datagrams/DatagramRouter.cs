@@ -103,9 +103,15 @@ internal sealed class DatagramRouter(
 
     private bool IsKeptOut(ReadOnlySpan<byte> datagram, PacketHeader header, SocketAddress source, in HelloResult result)
     {
+        if (!handshakes.Gate.Guards(socket))
+            return false;
         var path = ArrivalPath.Copy(socket, source);
         if (handshakes.Gate.Admits(result, path))
             return false;
+
+        // A longer one only has more padding, and its dialer repeats it.
+        if (datagram.Length > 2 * Datagram.HelloMinimumSize)
+            return true;
         var hello = datagram.ToArray();
         return handshakes.Gate.TryKeepOut(result.Uid, path.Host!, () =>
         {

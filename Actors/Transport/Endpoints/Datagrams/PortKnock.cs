@@ -27,9 +27,10 @@ internal sealed class PortKnock(NodeServices services, PeerAddress peer, PeerTur
     private int _attempt;
     private long _nextAt;
     private volatile bool _isUnanswered;
+    private volatile bool _wasTried;
 
-    /// <summary>Whether the port was tried for the last Hellos, and hasn't accepted a connection. Any thread.</summary>
-    public bool IsUnanswered => _isUnanswered;
+    /// <summary>Whether the port has accepted a connection for the last Hellos; null if it wasn't tried. Any thread.</summary>
+    public bool? IsPortOpen => _wasTried ? !_isUnanswered : null;
 
     // A peer that requires TLS, too, needs no visit. For any other, the attempt to use TCP is one.
     private bool IsLeftToAkka => services.Tls?.Settings.TlsMode == TlsMode.Require && services.Remoting?.UsesTcpPort == true;
@@ -73,6 +74,7 @@ internal sealed class PortKnock(NodeServices services, PeerAddress peer, PeerTur
         _port = port;
         _nextAt = now + AttemptInterval;
         _isUnanswered = true;
+        _wasTried = true;
         var attempt = ++_attempt;
 
         // Not on the transport's thread, because sockets call listeners.

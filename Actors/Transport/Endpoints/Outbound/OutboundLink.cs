@@ -148,6 +148,9 @@ internal sealed class OutboundLink : EndpointLink
     /// <inheritdoc cref="SecondPath.OnlyProbesPass"/>
     public bool OnlyProbesPass => _secondPath.OnlyProbesPass;
 
+    /// <inheritdoc cref="SecondPath.WasPreferred"/>
+    public bool HasPreferredTcp => _secondPath.WasPreferred;
+
     public bool UsesUnixSocket =>
         Peer.IsUnadvertised ? _inbound.PathTo(Peer)?.Source.Family == AddressFamily.Unix : Peer.UnixPath is not null;
 

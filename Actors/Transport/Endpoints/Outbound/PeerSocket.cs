@@ -157,7 +157,7 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
             return SendOutcome.Lost;
         }
         var isHello = PacketHeader.TypeOf(batch) == PacketType.Hello;
-        if (isHello && MayKnock && EndPoint is { } port and not UnixEndPoint && !DialsBack(port))
+        if (isHello && MayKnock && EndPoint is { } port and not UnixEndPoint && !IsTrustedBy(port))
             link.Knock.OnHello(port, SharedSource);
         if (_usesSpare && isHello
             && _spare!.Socket.SendTo(batch[..segment], _spare.EndPoint.Serialize()) == SocketError.Success)
@@ -234,8 +234,11 @@ internal sealed class PeerSocket(OutboundLink link, InboundLinks inbound, Listen
         return error is SocketError.Success or SocketError.WouldBlock ? error : SocketError.Shutdown;
     }
 
-    /// <summary>Whether this node has accepted a new process from an address. That one then needs no visit.</summary>
-    private bool DialsBack(IPEndPoint port) => Array.Exists(
+    /// <summary>
+    /// Whether this node has accepted a new process from an address, and may dial back. With TLS, a visit would cost a handshake,
+    /// in which a certificate for servers isn't valid. Without it, a visit also helps if this node has two addresses.
+    /// </summary>
+    private bool IsTrustedBy(IPEndPoint port) => _services.Tls is not null && Array.Exists(
         inbound.DialersAt(link.Peer),
         dialer => dialer is { IsActive: true, Path: { IsTcp: false, Host: { } host } }
             && dialer.Connection.Peer.Uid != link.Connection.RemoteUid

@@ -41,6 +41,9 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
     /// </summary>
     public bool OnlyProbesPass { get; private set; }
 
+    /// <summary>Whether TCP is in use because it was preferred, and no probe over UDP has failed since. Any thread.</summary>
+    public bool WasPreferred { get; protected set; }
+
     public abstract RouteFacts Facts { get; }
 
     // When a service mesh appears, a connection must first notice that UDP is silent.
@@ -69,13 +72,14 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
 
     public abstract void Open();
 
-    public virtual void UseOpen() => Path = Beside;
+    public virtual void UseOpen() => (Path, WasPreferred) = (Beside, true);
 
     public virtual void Leave()
     {
         Flow = null;
         Path = null;
         OnlyProbesPass = false;
+        WasPreferred = false;
     }
 
     /// <summary>Datagrams use the flow of the peer's process, until its address answers again.</summary>
@@ -93,6 +97,7 @@ internal abstract class SecondPath(OutboundLink link, InboundLinks inbound) : IS
     {
         if (Path is null)
             return;
+        WasPreferred &= responds;
         var mustWait = responds && !link.Route.OnUdpAnswered(now);
         OnlyProbesPass = mustWait && link.Route.HasFailedAgain && link.UsesTcp;
         if (!mustWait)
