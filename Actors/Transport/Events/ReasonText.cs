@@ -73,7 +73,7 @@ internal static class ReasonText
         ? $"The MTU of the network to {peer} is too small for UDP. Messages to it use TCP. "
             + $"To use UDP, raise the MTU of this machine's interface, such as a VPN, to {_smallestMtu}."
         : $"{peer} doesn't respond over UDP. Messages to it use TCP until it does. "
-            + "Either the network drops the datagrams, or the node is behind a proxy, or it is overloaded. "
+            + "Either the network drops the datagrams, or a proxy is in between, or the node is overloaded. "
             + $"Check that UDP port {port} is open in both directions, for datagrams of {Datagram.HelloMinimumSize} bytes.";
 
     /// <summary>A peer has connected over TCP, but not from the source of its datagrams.</summary>

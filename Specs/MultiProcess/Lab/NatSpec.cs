@@ -13,7 +13,7 @@ public sealed class NatSpec
 {
     private const int Clients = 20;
 
-    // TCP doesn't pass, so all answers use UDP. With so few ports, a client often gets the old one of another.
+    // TCP doesn't pass, so the server needs path = udp. With so few ports, a client often gets the old one of another.
     private const string Rules = $$"""
         add table ip nat; add chain ip nat out { type nat hook postrouting priority 100; }
         add rule ip nat out oifname {{LabPlan.Wan}} meta l4proto udp masquerade to :40000-40199 random
@@ -31,7 +31,7 @@ public sealed class NatSpec
         var plan = network.Plan;
         new ToolCall("nft", Rules).In(plan.LeftRouter).Run();
         using NodeProcess server = On(plan.HostB), clients = On(plan.HostA);
-        var address = await StartAsync(server, "server", $"hostname = {LabPlan.ServerAddress}");
+        var address = await StartAsync(server, "server", $"hostname = {LabPlan.ServerAddress}", "actor-udp.path = udp");
         string[] names = [.. Enumerable.Range(0, Clients).Select(n => $"client-{n}")];
         foreach (var name in names)
         {
@@ -52,12 +52,13 @@ public sealed class NatSpec
 
     private static NodeProcess On(string host) => NodeProcess.Start(host, LabNetwork.ProgramOn(host, ParityNode.VerbName));
 
-    private static async Task<string> StartAsync(NodeProcess process, string node, string address)
+    private static async Task<string> StartAsync(NodeProcess process, string node, string address, string settings = "")
     {
         var config = $$"""
             akka { actor.provider = "ActorUdp.Remote.UdpRemoteActorRefProvider, ActorUdp.Remote", stdout-loglevel = OFF, loglevel = OFF }
             akka.remote.dot-netty.tcp { port = 0, {{address}} }
             {{Workers.Settings}}
+            {{settings}}
             """;
         var started = await process.AskAsync(
             "start", _limit, default, ("node", node), ("system", "shop"), ("config", config), ("original", ""), ("join", ""),
