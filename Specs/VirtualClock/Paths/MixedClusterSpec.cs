@@ -28,8 +28,9 @@ public sealed class MixedClusterSpec
         foreach (var path in (RemotePath[])[RemotePath.Udp, RemotePath.Tcp])
         {
             var stopped = network.Stop("c");
-            await network.Until(() => stopped.IsCompleted || HasTcpProblem(), _limit);
+            await network.Until(() => Paths(network, "a", "b") is (RemotePath.Udp, RemotePath.Udp) || HasTcpProblem(), _limit);
             Assert.False(HasTcpProblem());
+            await network.Until(stopped, _limit);
             network.UseAkkaAlone("c", path == RemotePath.Tcp);
             await network.Restart("c");
             await network.Until(() => Cluster.Get(network["c"].System).SelfMember.Status == MemberStatus.Up, _limit);
