@@ -91,10 +91,12 @@ public sealed class WaitingObjectsSpec : HeapNodesSpec
         using var mayRead = new ManualResetEventSlim();
         ObservedSerializer.Observer.Of(slow.System).Deserializing = _ => mayRead.Wait(TimeLimit);
 
-        // On a busy machine, an answer may be overdue for a moment.
+        // On a busy machine, an answer may be overdue for a moment, or later than the whole burst.
+        var limits = store.Peer.OverflowQueue.Limits;
+        bool Confirms() => limits.Bytes < Heap / 32 || limits.TryAvoidBytes("") is { Size: null };
         for (var number = 0; number < Messages; number++)
         {
-            await Eventually.Holds(() => !store.Peer.OverflowQueue.Limits.IsSilent, () => "The node is silent.");
+            await Eventually.Holds(() => !limits.IsSilent && Confirms(), () => "The node confirms nothing.");
             store.Tell(new Numbered(new string('x', Size), number));
         }
 
